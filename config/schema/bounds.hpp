@@ -21,6 +21,7 @@ class RE2;
 namespace troupe::schema {
 
 struct bounds_of_member;
+struct rule_list;
 
 struct bounds {
   std::optional<double> minimum;
@@ -43,6 +44,7 @@ struct bounds {
   std::vector<bounds> any_of;
   std::vector<bounds> one_of;
   std::vector<bounds> none_of; // at most one: not
+  std::shared_ptr<const rule_list> rules; // in CEL; null: neither it nor a part of it has any
   // of the parts of a value, inside of the four above only
   std::vector<bounds_of_member> properties;
   std::vector<bounds> items;  // at most one
