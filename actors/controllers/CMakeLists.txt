@@ -5,7 +5,7 @@ troupe_module(actors_controllers
           replica_set/plan.cpp
           deployment/plan.cpp deployment/rollout.cpp deployment/status.cpp deployment/pod_template.cpp
           role_aggregation/plan.cpp name_space/plan.cpp namespace_basics/plan.cpp pod_gc/plan.cpp
-          collector/graph.cpp collector/plan.cpp custom_kinds/definition.cpp custom_kinds/names.cpp custom_kinds/plan.cpp
+          collector/graph.cpp collector/plan.cpp custom_kinds/definition.cpp custom_kinds/names.cpp custom_kinds/plan.cpp migration/run.cpp
           certificates/signers.cpp certificates/plan.cpp token_cleaner/plan.cpp volume_protection/plan.cpp quota/due.cpp
           disruption/plan.cpp disruption/spared.cpp account_tokens/plan.cpp event_ttl/due.cpp service_addresses/plan.cpp
           affinity_eviction/plan.cpp
@@ -23,7 +23,7 @@ troupe_module(actors_controllers_shell
           certificates/register.cpp token_cleaner/register.cpp volume_protection/register.cpp
           node_health/register.cpp node_health/watcher.cpp taint_eviction/register.cpp
           disruption/keepers.cpp disruption/register.cpp
-          custom_kinds/register.cpp custom_kinds/remover.cpp collector/keeper.cpp name_space/register.cpp name_space/emptier.cpp
+          custom_kinds/register.cpp custom_kinds/remover.cpp migration/register.cpp collector/keeper.cpp name_space/register.cpp name_space/emptier.cpp
           quota/register.cpp quota/recounter.cpp account_tokens/register.cpp event_ttl/register.cpp event_ttl/ender.cpp
           service_addresses/register.cpp affinity_eviction/register.cpp controllers.cpp
   ALONE disruption/register.cpp node_health/register.cpp node_health/watcher.cpp taint_eviction/register.cpp

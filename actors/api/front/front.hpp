@@ -17,6 +17,13 @@
 #include <memory>
 #include <vector>
 
+namespace troupe::aggregation {
+class directory;
+}
+namespace troupe::outbound {
+class clients;
+}
+
 namespace troupe::front {
 
 /// One HTTP request that waits for its answer.
@@ -57,6 +64,8 @@ struct front_dependencies {
   /// Reaches a node's kubelet for logs; null: none.
   std::function<std::shared_ptr<http::client>(const std::string& address, std::uint16_t port)>
     kubelet;
+  std::shared_ptr<outbound::clients> clients{};         // null: nobody can be called
+  std::shared_ptr<aggregation::directory> aggregated{}; // null: the pipeline serves all
 };
 
 /// Finds out who asks and whether they may; calls `then` once, with that or the reason why not.

@@ -24,7 +24,7 @@ void ask(pointer self, api::request what, std::function<void(result<client::call
 } // namespace
 
 void with_target_of(pointer self, const api::request& what,
-                    std::function<void(result<client::called>)> then) {
+                    std::function<void(result<client::called>)> then, std::string options) {
   auto asks = get(what.resource, what.ns, what.name, what.from);
   asks.group = what.group;
   asks.version = what.version;
@@ -32,6 +32,7 @@ void with_target_of(pointer self, const api::request& what,
   asks.subresource = what.subresource;
   asks.shown = what.shown;
   asks.trail = what.trail;
+  asks.body = std::move(options);
   if (asks.verb != api::verb::get || !is_connect(what))
     return ask(self, std::move(asks), std::move(then));
   // a WebSocket comes by GET, and does all that a POST does: who only reads gets no shell

@@ -53,9 +53,9 @@ void go_on(pointer self, const watching_ptr& w);
 void with_kubelet(pointer self, const std::string& node, const char* part,
                   std::function<void(result<std::shared_ptr<http::client>>)> then);
 /// Asks for what a request to a subresource means, for who may make it: a pod, or where a proxied
-/// request goes. (kubelet.cpp)
+/// request goes. `options`: of a connection that begins, for admission. (kubelet.cpp)
 void with_target_of(pointer self, const api::request& what,
-                    std::function<void(result<client::called>)> then);
+                    std::function<void(result<client::called>)> then, std::string options = {});
 
 /// Asks who may and what is meant: refuses the session, or calls `then` with the answer.
 /// (connect.cpp)
@@ -75,6 +75,11 @@ void go_on(pointer self, const look_again& m);
 /// (proxied.cpp)
 void serve_proxied(pointer self, api::request what, http::request asked, const observed_ptr& seen,
                    const http::responder& to);
+
+/// Passes a request on to the server of an APIService, and takes `what` for that. False: it is for
+/// none. (aggregated.cpp)
+bool serve_aggregated(pointer self, http::request& what, const api::user& who,
+                      const http::responder& to);
 
 /// Streams a container's log from the pod's node. (logs.cpp)
 void serve_logs(pointer self, api::request what, const std::string& target,

@@ -17,6 +17,9 @@
 
 namespace troupe::http {
 
+/// Takes over a connected stream socket that does not block, or hears why there is none.
+using dialled = std::function<void(result<int>)>;
+
 struct client_settings {
   std::string host = "127.0.0.1"; // address or name
   std::uint16_t port = 443;
@@ -26,6 +29,8 @@ struct client_settings {
   std::size_t max_answer = 64U << 20; // bytes of a whole answer; more fails
   duration connect_deadline = 5s;
   duration idle_deadline = 60s; // unused connections are closed
+  /// Connects by other means than TCP to `host`, and answers once, from any thread. May be null.
+  std::function<void(dialled)> dial{};
 };
 
 /// Follows a streamed answer. All calls come from one I/O thread.

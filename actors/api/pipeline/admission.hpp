@@ -23,9 +23,11 @@ namespace troupe::pipeline {
 /// For the audit log's annotations: key and value.
 using audit_notes = std::vector<std::pair<std::string, std::string>>;
 
+struct context;
+
 /// What an admission plugin sees and may touch.
 struct admission {
-  enum class operation : std::uint8_t { create, update, remove };
+  enum class operation : std::uint8_t { create, update, remove, connect };
   operation what = operation::create;
   const api::request& request;
   const schema::resource& of;
@@ -39,6 +41,10 @@ struct admission {
   bool default_again = false; // set by a mutating plugin that added what has defaults
   bool* expected = nullptr; // set when what was missing is being made: the request may wait for it
   std::string* contended = nullptr; // a key that many creates change at once; null: of no interest
+  context* in = nullptr;            // the request on its way; for configured.hpp
+  bool again = false; // the second pass of mutation: a configured plugin changed the object
+  /// Who wants a second turn, and the object as they left it.
+  std::vector<std::pair<std::string, std::shared_ptr<const nlohmann::json>>> invoked{};
 };
 
 using admission_act = std::function<result<void>(admission&)>;
@@ -48,6 +54,7 @@ struct admission_plugin {
   admission_act mutate{};
   admission_act validate{};
   bool by_default = true;
+  bool configured = false; // by users: webhooks, policies (configured.hpp)
 };
 
 /// A whole step of a chain, and what may be done beside it; answers what the step does.

@@ -135,8 +135,6 @@ void fill_in(const context& c, json& tree) {
     versions::convert(tree, c.of);
 }
 
-namespace {
-
 admission admission_of(context& c, admission::operation what, json* tree, const json* old,
                        store::transaction& tx) {
   return {.what = what,
@@ -150,8 +148,11 @@ admission admission_of(context& c, admission::operation what, json* tree, const 
           .warnings = c.warnings,
           .notes = c.notes,
           .expected = &c.expected,
-          .contended = &c.contended};
+          .contended = &c.contended,
+          .in = &c};
 }
+
+namespace {
 
 /// One act of each plugin in order, to the first that refuses.
 result<void> run_step(const admission_chain& chain, admission& a,

@@ -25,6 +25,9 @@ void set_condition(json& object, json condition, instant now);
 /// Schema defaults, the kind's conditional ones, canonical quantities.
 void fill_in(const context& c, json& tree);
 
+/// What plugins are shown of the request.
+admission admission_of(context& c, admission::operation what, json* tree, const json* old,
+                       store::transaction& tx);
 /// Runs the mutating steps, defaults again when a step asks for it.
 result<void> mutate(context& c, admission::operation what, json& tree, const json* old,
                     store::transaction& tx);

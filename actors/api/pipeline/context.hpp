@@ -30,6 +30,8 @@ struct context {
   std::string object_name =
     request.name; // of the object, as soon as it is known: for what is said of it
   std::string missing_ns; // its namespace is not there: the refusal is about that
+  bool adopted = false;   // a webhook or a policy changed the object
+  std::optional<api::response> refusal{}; // a webhook's own Status, in the place of the failure's
 
   std::string key() const { return key_in(request.ns, request.name); }
   std::string key_in(std::string_view ns, std::string_view name) const;

@@ -15,6 +15,7 @@
 namespace troupe::pipeline {
 
 struct admission_chain;
+class outcalls;
 
 struct settings {
   std::string service_cidr = "10.96.0.0/12"; // IPv4
@@ -41,6 +42,7 @@ struct environment {
   authn::token_authority_ptr tokens{};         // null: no tokens are made or taken
   std::optional<authn::known_issuer> issuer{}; // whose tokens are known too
   bool keys_newest = false;                    // of the issuer: they were fetched for this request
+  outcalls* calls = nullptr; // what webhooks said to this request (calls.hpp); null: nothing yet
 };
 
 } // namespace troupe::pipeline

@@ -9,6 +9,7 @@
 //   watch_plan -> initial_events(), then event_of() for each change after `start`
 //   need_keys  -> fetch the newest keys of the issuer and run prepare again with env.keys_newest
 //   need_view  -> fetch the view of exactly that revision and run prepare again with env.exact set
+//   need_calls -> make the open calls of env.calls and run prepare again, all else being the same
 //   several    -> run each of its requests, then send its response, or the first that is not fine
 #pragma once
 
@@ -61,6 +62,9 @@ struct need_view {
 /// A token is asked about whose key may be a new one of the issuer.
 struct need_keys {};
 
+/// Webhooks must be asked first (calls.hpp).
+struct need_calls {};
+
 /// Requests that together are the one that was prepared: for the same asker, who was allowed them
 /// with it. Each is a transaction of its own, in any order.
 struct several {
@@ -69,7 +73,7 @@ struct several {
   api::response done;                           // when all were fine
 };
 
-using step = std::variant<finished, write, watch_plan, need_view, need_keys, several>;
+using step = std::variant<finished, write, watch_plan, need_view, need_keys, need_calls, several>;
 
 /// Which view a request needs.
 struct freshness {

@@ -1,6 +1,7 @@
 // A watch as a value: what it selects, and which event a change is to it.
 #pragma once
 
+#include "actors/api/pipeline/uninitialized.hpp"
 #include "config/api/request.hpp"
 #include "config/api/selector.hpp"
 #include "config/base/result.hpp"
@@ -28,6 +29,9 @@ struct watch_plan {
   bool bookmarks = false;
   duration timeout{}; // 0: the server's own choice
   api::wanted answer;
+  veil sight = veil::none; // of objects that wait for initializers
+  /// Its objects go through a conversion webhook, and are then selected by these.
+  std::optional<api::field_selector> converted{};
 
   bool wants(std::string_view key) const {
     return single ? key == prefix : key.substr(0, prefix.size()) == prefix;
@@ -41,6 +45,8 @@ struct seen_change {
   api::object_ptr now;    // null: deleted
   api::object_ptr before; // null: created
   bool last = true;
+  veil now_under = veil::none;
+  veil before_under = veil::none;
 };
 /// Fails on a record that is not an object.
 result<seen_change> see(const store::change& c);

@@ -186,6 +186,20 @@ order_t request_core::on_step(pipeline::need_keys) {
   return order::fetch_keys{};
 }
 
+/// The cluster's own parts wait less long than a webhook may take: they keep time to go on without
+/// it. A client must not get past a webhook by being in a hurry.
+order_t request_core::on_step(pipeline::need_calls) const {
+  auto spare = what_.options.timeout == 0s ? (times_.deadline - now_) / 4 : -again_after;
+  return order::call_out{times_.deadline - spare};
+}
+
+order_t request_core::on(event::called) {
+  if (now_ >= times_.deadline)
+    return fail(pipeline::out_of_time());
+  storage_until_ = now_ + times_.storage_patience;
+  return order::prepare{};
+}
+
 order_t request_core::on_step(pipeline::need_view v) {
   exact_ = v.at;
   return look({.what = freshness::kind::exact, .at = v.at});

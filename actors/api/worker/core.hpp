@@ -28,6 +28,9 @@ struct take_seat { // among those served -> seated
   instant patience;
 };
 struct prepare {}; // runs the pipeline at core.view() -> prepared
+struct call_out {  // makes the calls that the pipeline waits for -> called
+  instant until;
+};
 struct take_turn { // at a key that many change at once -> turn_came
   std::string key;
 };
@@ -51,9 +54,10 @@ struct run_parts { // answers when they are done
   pipeline::several what;
 };
 } // namespace order
-using order_t = std::variant<order::get_view, order::judge, order::take_seat, order::prepare,
-                             order::take_turn, order::propose, order::fetch_keys, order::wait,
-                             order::refuse, order::answer, order::open_watch, order::run_parts>;
+using order_t =
+  std::variant<order::get_view, order::judge, order::take_seat, order::prepare, order::call_out,
+               order::take_turn, order::propose, order::fetch_keys, order::wait, order::refuse,
+               order::answer, order::open_watch, order::run_parts>;
 
 /// What came of an order.
 namespace event {
@@ -89,11 +93,12 @@ struct not_applied {
   failure why;
 };
 struct keys_came {};
+struct called {};
 struct waited {};
 } // namespace event
 using event_t = std::variant<event::begun, event::viewed, event::view_failed, event::judged,
                              event::seated, event::prepared, event::turn_came, event::applied,
-                             event::not_applied, event::keys_came, event::waited>;
+                             event::not_applied, event::keys_came, event::called, event::waited>;
 
 class request_core {
 public:
@@ -135,12 +140,14 @@ private:
   order_t on(event::applied e);
   order_t on(const event::not_applied& e);
   order_t on(event::keys_came);
+  order_t on(event::called);
   order_t on(event::waited);
 
   order_t on_step(pipeline::finished f);
   order_t on_step(pipeline::write w);
   order_t on_step(pipeline::watch_plan w);
   order_t on_step(pipeline::need_keys);
+  order_t on_step(pipeline::need_calls) const;
   order_t on_step(pipeline::need_view v);
   order_t on_step(pipeline::several s);
 

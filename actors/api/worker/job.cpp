@@ -239,6 +239,8 @@ api::response document(const dependencies& with, const api::request& r, const st
   return with.pages->get(r, with.kinds->all(view));
 }
 
+at_once perform(pointer, const job_ptr&, order::call_out) { return event::called{}; }
+
 at_once perform(pointer self, const job_ptr& j, order::prepare) {
   auto& s = self->state;
   const auto& r = j->core.request();

@@ -32,6 +32,9 @@ struct stream {
   instant last_asked{};
   instant last_bookmark{};
   std::optional<instant> until; // timeoutSeconds
+  /// Takes over the answering of a watch whose events a webhook converts; null of others.
+  std::function<void(stream&, client::events)> convert;
+  std::map<revision, api::object_ptr> before; // of the modifications in `ready`, for `convert`
 };
 using stream_ptr = std::shared_ptr<stream>;
 
@@ -49,12 +52,14 @@ struct api_state {
   explicit api_state(dependencies d, random_source r)
       : with(std::move(d))
       , random(r)
+      , seeds(r())
       , admission(with.admission ? *with.admission : troupe::admission::default_chain())
       , fair(with.seats) {}
   api_state() : api_state({}, random_source{0}) {}
 
   dependencies with;
   random_source random;
+  random_source seeds; // of successors of `random`
   pipeline::admission_chain admission;
   std::shared_ptr<authz::policy> roles = std::make_shared<authz::policy>();
   authn::token_reader token_reader;

@@ -9,6 +9,7 @@ const char* name_of(pipeline::admission::operation what) {
   switch (what) {
   case pipeline::admission::operation::create: return "CREATE";
   case pipeline::admission::operation::update: return "UPDATE";
+  case pipeline::admission::operation::connect: return "CONNECT";
   case pipeline::admission::operation::remove: break;
   }
   return "DELETE";

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/api/fairness/board.hpp"
+#include "actors/api/http/credentials.hpp"
 #include "actors/api/meters/access.hpp"
 #include "actors/api/pipeline/admission.hpp"
 #include "actors/api/pipeline/environment.hpp"
@@ -13,6 +14,13 @@
 #include "actors/storage/protocol.hpp"
 
 #include <memory>
+
+namespace troupe::aggregation {
+class directory;
+}
+namespace troupe::outbound {
+class clients;
+}
 
 namespace troupe::api_worker {
 
@@ -35,6 +43,9 @@ struct dependencies {
   /// Starts of paths that the gateway (actors/api/front) serves by itself: whoever may is answered
   /// 204.
   std::vector<std::string> elsewhere{};
+  std::shared_ptr<outbound::clients> clients{};         // null: nobody can be called
+  std::shared_ptr<aggregation::directory> aggregated{}; // null: the pipeline serves all
+  http::proxy_headers proxies{};                        // how users are named to an aggregated API
 };
 
 /// One worker; a master has several, each with its own watches. Whoever speaks to it is trusted to

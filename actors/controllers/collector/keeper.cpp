@@ -73,7 +73,7 @@ void follow(pointer self, const custom_kinds::definition& d) {
   reads.what.group = kind.of.group;
   reads.what.version = kind.of.version;
   reads.what.resource = kind.of.plural;
-  reads.what.answer.transform = api::wanted::transform::none;
+  reads.what.answer.transform = api::wanted::transform::partial_metadata; // no webhook is asked
   reads.what.from = s.with.user;
   reads.servers = {s.with.api};
   self->tell(

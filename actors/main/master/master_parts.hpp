@@ -31,6 +31,13 @@
 #include <string>
 #include <vector>
 
+namespace troupe::aggregation {
+class directory;
+}
+namespace troupe::outbound {
+class clients;
+}
+
 namespace troupe::program {
 
 /// The handles of a master's actors, made before the actors.
@@ -74,6 +81,8 @@ struct master_dependencies {
   std::shared_ptr<meters::access> counts{}; // of who asks, and may; null: not counted
   std::shared_ptr<fairness::board> flows{}; // where requests are counted; null: nowhere
   std::shared_ptr<etcd::cluster> etcd{}; // the store, instead of `store`; claimed. Null: built in
+  std::shared_ptr<outbound::clients> clients{};         // null: nobody can be called
+  std::shared_ptr<aggregation::directory> aggregated{}; // null: the pipeline serves all
 };
 
 /// Uses `links` for as long as the actors live.

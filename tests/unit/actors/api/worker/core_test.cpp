@@ -49,6 +49,7 @@ std::string name_of(const order_t& o) {
     }
     std::string operator()(const order::take_seat&) { return "seat"; }
     std::string operator()(const order::prepare&) { return "prepare"; }
+    std::string operator()(const order::call_out&) { return "call"; }
     std::string operator()(const order::take_turn& x) { return "turn: " + x.key; }
     std::string operator()(const order::propose&) { return "propose"; }
     std::string operator()(const order::fetch_keys&) { return "keys"; }
