@@ -26,12 +26,12 @@ troupe_module(actors_main
           master/backups.cpp node/node.cpp node/node_masters.cpp process/pages.cpp process/trace_page.cpp process/trace_search.cpp process/trace_reader.cpp process/trace_of_all.cpp process/host_process.cpp process/enter.cpp
           commands/processes.cpp commands/cluster.cpp commands/inspect.cpp commands/up_down.cpp
           commands/trace.cpp commands/trace_view.cpp commands/why.cpp commands/image.cpp commands/token.cpp
-          commands/member.cpp commands/snapshot.cpp commands/recover.cpp
+          commands/member.cpp commands/snapshot.cpp commands/recover.cpp commands/preflight.cpp
           commands/bench.cpp commands/convert.cpp commands/settings.cpp commands/options.cpp
   ALONE commands/member.cpp commands/snapshot.cpp commands/why.cpp master/backups.cpp process/pages.cpp
   USES actors_trace why config_versions actors_main_up actors_main_master actors_main_join actors_bench actors_kernel_asio actors_storage_disk store_etcd store_seal_configuration actors_api_front
        actors_kubelet actors_kubelet_server actors_network netd_balancer
-       runtime_host runtime_containerd runtime_cri runtime_fake runtime_image
+       runtime_host runtime_containerd runtime_cri runtime_fake runtime_image runtime_preflight_survey
   LINKS nlohmann_json::nlohmann_json CLI11::CLI11)
 
 add_executable(troupe program.cpp)

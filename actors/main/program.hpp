@@ -8,6 +8,7 @@ namespace troupe::program {
 
 // clang-format off
 command up_command(options&), down_command(options&), image_command(options&), master_command(options&),
+  preflight_command(options&),
   node_command(options&), token_create_command(options&), version_command(options&), convert_command(options&),
   member_list_command(options&), member_remove_command(options&), member_recover_command(options&),
   member_add_command(options&), snapshot_save_command(options&), snapshot_restore_command(options&),
@@ -25,6 +26,7 @@ inline constexpr subcommand subcommands[] = {
   {"up", up_command, "start a cluster on this machine; prints the kubeconfig's path"},
   {"down", down_command, "end the cluster; its data stays"},
   {"image", image_command, "put image archives (docker or OCI) on every node"},
+  {"preflight", preflight_command, "check this machine before a master or node starts on it"},
   {"master", master_command, "run a master: founds a cluster, joins one, or goes on"},
   {"node", node_command, "run a node: joins a cluster, or goes on"},
   {"token", nullptr, "let machines join"},

@@ -10,6 +10,8 @@
 #include "config/settings/settings.hpp"
 #include "netd/balancer/balancer.hpp"
 #include "runtime/host/open_files.hpp"
+#include "runtime/preflight/judge.hpp"
+#include "runtime/preflight/survey.hpp"
 
 #include <iostream>
 
@@ -79,12 +81,31 @@ failure not_a_member(const common_options& common, const std::string& mend) {
           .message = common.data_dir + " belongs to no cluster yet: " + mend};
 }
 
+result<void> check_swap(const settings::node& with) {
+  auto swap = preflight::judge_swap(preflight::survey_swaps(), with.fail_swap_on);
+  if (swap.is == preflight::verdict::ok || with.runtime == settings::runtime_kind::simulated)
+    return {};
+  return failure{.reason = reason::invalid, .message = "swap is " + swap.found + "; " + swap.mend};
+}
+
+/// The default refuses nobody: scripts that join machines with swap must go on working.
+result<void> check_swap_if_asked(join::enter_options o) {
+  o.sets.push_back("dataDir=" + o.data_dir);
+  OR_RETURN(auto asked, settings::load<settings::node>({.given = "failSwapOn: false\n",
+                                                        .file = o.config,
+                                                        .environment = settings::environment(),
+                                                        .sets = o.sets}));
+  return check_swap(asked);
+}
+
 result<int> begin(const settings::master& with) {
   warn_of(with);
   return run_master(with);
 }
 result<int> begin(const settings::node& with) {
   warn_of(with);
+  if (auto swap = check_swap(with); !swap) // its settings say true whether anybody asked or not
+    std::cerr << "troupe: " << swap.error().message << std::endl;
   return run_node(with);
 }
 
@@ -127,6 +148,7 @@ result<int> start_node(const common_options& common, const member_options& o) {
   OR_RETURN(enters, with_settings(std::move(enters)));
   if (enters.address.empty())
     return not_a_member(common, "join a cluster with --join ADDRESS --token T --ca-hash H");
+  CHECK_RETURN(check_swap_if_asked(enters));
   OR_RETURN(auto with, join::join_as_node(enters));
   return begin(with);
 }

@@ -1,0 +1,141 @@
+// `troupe preflight`: turns the settings that a master or node would start with into needs, and
+// prints what runtime/preflight finds.
+#include "actors/kubelet/node/limits.hpp"
+#include "actors/main/commands/settings.hpp"
+#include "actors/main/join/enter.hpp"
+#include "actors/main/program.hpp"
+#include "runtime/containerd/config.hpp"
+#include "runtime/preflight/judge.hpp"
+#include "runtime/preflight/survey.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <filesystem>
+#include <iomanip>
+
+namespace troupe::program {
+namespace {
+
+struct preflight_options {
+  std::string role; // master or node; empty: what the data directory is of, else both
+  std::string output = "text";
+  given_settings set;
+};
+
+/// False too where this user may not look: the check of the disk tells of that.
+bool data_dir_has(const common_options& common, const char* name) {
+  std::error_code ignored;
+  return std::filesystem::exists(common.data_dir + "/" + name, ignored);
+}
+
+template <class T>
+result<T> settings_at_start(const common_options& common, const given_settings& set) {
+  if (set.config.empty() && data_dir_has(common, "config.yaml"))
+    return join::own_settings<T>({.data_dir = common.data_dir, .sets = set.sets});
+  const auto proposed =
+    "bindAddress: 0.0.0.0\ndataDir: "
+    + nlohmann::json(common.data_dir).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)
+    + "\n";
+  return settings::load<T>({.given = proposed,
+                            .file = set.config,
+                            .environment = settings::environment(),
+                            .sets = set.sets});
+}
+
+void add_needs(const settings::master& with, preflight::needs& to) {
+  to.store = with.etcd_servers.empty();
+  to.data_dir = std::filesystem::absolute(with.data_dir);
+  to.listeners.push_back({"securePort", with.bind_address, with.api_port});
+  to.listeners.push_back({"linkPort", with.bind_address, with.link_port});
+  if (with.console_port != 0)
+    to.listeners.push_back({"consolePort", with.bind_address, with.console_port});
+}
+
+void add_needs(const settings::node& with, preflight::needs& to) {
+  constexpr std::string_view scheme = "unix://";
+  to.containers = with.runtime != settings::runtime_kind::simulated;
+  to.pod_network = to.containers && with.network != settings::pod_network::none;
+  to.fail_swap_on = with.fail_swap_on;
+  to.data_dir = std::filesystem::absolute(with.data_dir);
+  to.listeners.push_back({"port", with.bind_address, with.port});
+  to.runtime_socket =
+    with.runtime_endpoint.substr(with.runtime_endpoint.starts_with(scheme) ? scheme.size() : 0);
+  if (to.runtime_socket.empty()) {
+    to.oci_runtime = with.oci_runtime;
+    to.cni_folders = containerd::options{}.cni_bin;
+  }
+}
+
+result<std::vector<preflight::finding>> preflight_findings(const common_options& common,
+                                                           const preflight_options& o) {
+  auto role = o.role;
+  if (role.empty() && data_dir_has(common, "config.yaml"))
+    role = data_dir_has(common, "pki/ca.key") ? "master" : "node";
+  if (role.empty() && !(o.set.config.empty() && o.set.sets.empty()))
+    return failure{.reason = reason::bad_request,
+                   .message = "read the settings: masters and nodes have different ones; say "
+                              "`troupe preflight master` or `troupe preflight node`"};
+  preflight::needs wanted;
+  kubelet::thresholds least;
+  if (role != "node") {
+    OR_RETURN(auto with, settings_at_start<settings::master>(common, o.set));
+    add_needs(with, wanted);
+  }
+  if (role != "master") {
+    OR_RETURN(auto with, settings_at_start<settings::node>(common, o.set));
+    OR_RETURN(least, kubelet::thresholds_of(with.eviction_hard));
+    add_needs(with, wanted);
+  }
+  auto seen = preflight::survey(wanted);
+  auto& disk = seen.disk;
+  disk.node_pressure =
+    disk.free_bytes < least.disk.of(disk.bytes) || disk.free_inodes < least.inodes.of(disk.inodes);
+  return preflight::judge(wanted, seen);
+}
+
+void print_findings(const std::vector<preflight::finding>& all) {
+  constexpr int verdict_width = 6;
+  constexpr int check_width = 14;
+  for (const auto& one : all) {
+    std::cout << std::left << std::setw(verdict_width) << name_of(one.is) << std::setw(check_width)
+              << one.check << one.found << '\n';
+    if (!one.mend.empty())
+      std::cout << std::setw(verdict_width + check_width) << ""
+                << "mend: " << one.mend << '\n';
+  }
+}
+
+void print_findings_as_json(const std::vector<preflight::finding>& all) {
+  nlohmann::json out;
+  for (const auto& one : all)
+    out["findings"].push_back({{"check", one.check},
+                               {"verdict", name_of(one.is)},
+                               {"found", one.found},
+                               {"mend", one.mend}});
+  std::cout << out.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << '\n';
+}
+
+} // namespace
+
+command preflight_command(options& line) {
+  auto o = std::make_shared<preflight_options>();
+  line.add("role", o->role, "default: what --data-dir is of, else both").one_of({"master", "node"});
+  line.add("-o,--output", o->output, "default text").one_of({"text", "json"});
+  line.add("--config", o->set.config, "settings file (YAML) of the master or node");
+  line.add("--set", o->set.sets, "a setting of it: KEY=VALUE");
+  return [o](const common_options& common) -> result<int> {
+    OR_RETURN(auto all, preflight_findings(common, *o));
+    if (o->output == "json")
+      print_findings_as_json(all);
+    else
+      print_findings(all);
+    const auto failed = std::ranges::count(all, preflight::verdict::fail, &preflight::finding::is);
+    if (failed == 0)
+      return 0;
+    return failure{.reason = reason::invalid,
+                   .message = "this machine is not ready: " + std::to_string(failed)
+                              + " of the checks failed"};
+  };
+}
+
+} // namespace troupe::program

@@ -1,0 +1,1 @@
+troupe_test(unit_runtime_preflight SOURCES judge_test.cpp USES runtime_preflight)
