@@ -1,5 +1,6 @@
 // Types as OpenAPI schemas.
 #include "actors/api/discovery/openapi_parts.hpp"
+#include "actors/api/discovery/texts.hpp"
 
 #include <algorithm>
 #include <map>
@@ -48,11 +49,30 @@ tree field_schema(const field& f, const dialect& how) {
   return out;
 }
 
+void describe(tree& schema, std::string_view text, const dialect& how) {
+  if (text.empty())
+    return;
+  if (how.three && schema.contains("$ref")) // a reference may have no siblings
+    schema = {{"allOf", tree::array({std::move(schema)})}};
+  schema["description"] = text;
+}
+
+/// With the default, which `kubectl explain` does not show by itself, where it tells a writer
+/// something.
+std::string description_of(const type& of, const field& f) {
+  std::string out{texts::of_field(of, f.name)};
+  auto value = f.default_json;
+  if (!value.empty() && value != "{}" && value != R"("")" && !of.name.ends_with("Status"))
+    out.append(" Default: ").append(value).append(".");
+  return out;
+}
+
 tree object_schema(const type& of, const dialect& how) {
   tree out = {{"type", "object"}};
   auto required = tree::array();
   for (const auto& f : of.fields) {
-    out["properties"][std::string(f.name)] = field_schema(f, how);
+    auto& property = out["properties"][std::string(f.name)] = field_schema(f, how);
+    describe(property, description_of(of, f), how);
     if (f.required)
       required.push_back(f.name);
   }
@@ -110,6 +130,10 @@ tree published_schema(const type& of, const dialect& how) {
   if (const auto* meta = of.find("metadata"))
     out["properties"]["metadata"] = how.three ? tree{{"allOf", {reference(*meta->of, how)}}}
                                               : reference(*meta->of, how);
+  if (auto all = out.find("properties"); all != out.end())
+    for (const char* name : {"apiVersion", "kind", "metadata"})
+      if (auto at = all->find(name); at != all->end())
+        describe(*at, texts::of_any_kind(name), how);
   return out;
 }
 
@@ -206,7 +230,12 @@ std::vector<definition> definitions_of(const schema::catalog& all,
   return out;
 }
 
-tree schema_of(const type& of, const dialect& how) { return type_schema(of, how); }
+tree schema_of(const type& of, const dialect& how) {
+  auto out = type_schema(of, how);
+  if (of.published.empty()) // a custom kind has its author's words
+    describe(out, texts::of_type(of), how);
+  return out;
+}
 
 void name_kind(tree& schema, const schema::resource& of) {
   if (!schema.contains("x-kubernetes-group-version-kind"))

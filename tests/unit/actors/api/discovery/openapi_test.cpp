@@ -23,6 +23,12 @@ json v3(std::string_view group, std::string_view version) {
   return json::parse(*text);
 }
 
+/// Without the description, which it must have.
+json bare(json schema) {
+  CHECK(schema.erase("description") == 1);
+  return schema;
+}
+
 /// Every `$ref` in a document, as a pointer.
 void references(const json& in, std::vector<std::string>& out) {
   if (in.is_object() && in.contains("$ref") && in["$ref"].is_string())
@@ -64,15 +70,15 @@ TEST_CASE("openapi: version 2 defines what is served, with what clients merge by
   const auto& pod = v2()["definitions"]["io.k8s.api.core.v1.Pod"];
   CHECK(pod["x-kubernetes-group-version-kind"]
         == json::parse(R"([{"group":"","version":"v1","kind":"Pod"}])"));
-  CHECK(pod["properties"]["spec"] == json{{"$ref", "#/definitions/io.k8s.api.core.v1.PodSpec"}});
+  CHECK(pod["properties"]["spec"]["$ref"] == "#/definitions/io.k8s.api.core.v1.PodSpec");
   const auto& container = v2()["definitions"]["io.k8s.api.core.v1.Container"];
   CHECK(container["required"] == json{"name"});
-  CHECK(container["properties"]["ports"] == json::parse(R"({"type":"array","items":{"$ref":
+  CHECK(bare(container["properties"]["ports"]) == json::parse(R"({"type":"array","items":{"$ref":
             "#/definitions/io.k8s.api.core.v1.ContainerPort"},"x-kubernetes-list-type":"map",
             "x-kubernetes-list-map-keys":["containerPort","protocol"],
             "x-kubernetes-patch-merge-key":"containerPort",
             "x-kubernetes-patch-strategy":"merge"})"));
-  CHECK(v2()["definitions"]["io.k8s.apimachinery.pkg.util.intstr.IntOrString"]
+  CHECK(bare(v2()["definitions"]["io.k8s.apimachinery.pkg.util.intstr.IntOrString"])
         == json::parse(R"({"type":"string","format":"int-or-string"})"));
   check_references(v2());
 }
@@ -112,6 +118,15 @@ TEST_CASE("openapi: version 3 has a complete document per group and version") {
   CHECK(!openapi_v3(all(), "apps", "v2", ""));
 }
 
+TEST_CASE("openapi: in version 3 every field is described, and not beside a reference") {
+  const json schemas = v3("apps", "v1")["components"]["schemas"];
+  for (const auto& one : schemas)
+    for (const auto& property : bare(one).value("properties", json::object()))
+      CHECK(!bare(property).contains("$ref"));
+  CHECK(bare(schemas["io.k8s.api.apps.v1.Deployment"]["properties"]["spec"]).dump()
+        == R"({"allOf":[{"$ref":"#/components/schemas/io.k8s.api.apps.v1.DeploymentSpec"}]})");
+}
+
 TEST_CASE("openapi: the index names every document with the hash that is given for it") {
   auto index = json::parse(openapi_v3_index(all(), [](auto group, auto version) {
     return "of-" + std::string{group} + "-" + std::string{version};
@@ -131,6 +146,7 @@ TEST_CASE("openapi: the protobuf says what the JSON says") {
   CHECK(first(first(ports, 22), 1) == "array");
   CHECK(first(first(first(ports, 23), 1), 1) == "#/definitions/io.k8s.api.core.v1.ContainerPort");
   CHECK(first(named(ports, 31, "x-kubernetes-patch-merge-key"), 2) == "\"containerPort\"");
+  CHECK(first(ports, 4).starts_with("Names ports"));
   CHECK(first(container, 19) == "name");
   auto path = named(first(bytes, 8), 2, "/api/v1/namespaces/{namespace}/pods/{name}");
   auto patch = first(path, 8);
