@@ -14,6 +14,10 @@ troupe_module(actors_controllers
   ALONE endpoints/legacy.cpp node_health/plan.cpp taint_eviction/plan.cpp
   USES config_base config_api config_api_views config_codec config_pki)
 
+troupe_module(autoscaler
+  SOURCES autoscaler/view.cpp autoscaler/replicas.cpp autoscaler/behavior.cpp autoscaler/sources.cpp autoscaler/plan.cpp
+  USES actors_controllers)
+
 # The shell: who acts on it.
 troupe_module(actors_controllers_shell
   SOURCES shell/cache.cpp shell/work_queue.cpp shell/requests.cpp shell/reconciler.cpp
@@ -22,11 +26,11 @@ troupe_module(actors_controllers_shell
           role_aggregation/register.cpp namespace_basics/register.cpp pod_gc/register.cpp collector/register.cpp
           certificates/register.cpp token_cleaner/register.cpp volume_protection/register.cpp
           node_health/register.cpp node_health/watcher.cpp taint_eviction/register.cpp
-          disruption/keepers.cpp disruption/register.cpp
+          disruption/keepers.cpp disruption/register.cpp autoscaler/register.cpp
           custom_kinds/register.cpp custom_kinds/remover.cpp migration/register.cpp collector/keeper.cpp name_space/register.cpp name_space/emptier.cpp
           quota/register.cpp quota/recounter.cpp account_tokens/register.cpp event_ttl/register.cpp event_ttl/ender.cpp
           service_addresses/register.cpp affinity_eviction/register.cpp controllers.cpp
   ALONE disruption/register.cpp node_health/register.cpp node_health/watcher.cpp taint_eviction/register.cpp
         service_addresses/register.cpp
-  USES actors_controllers actors_client actors_kernel config_schema config_settings
+  USES actors_controllers actors_client actors_kernel config_schema config_settings autoscaler
   LINKS nlohmann_json::nlohmann_json)
