@@ -15,8 +15,7 @@ namespace fs = std::filesystem;
 constexpr duration gathering = 20ms; // waking the thread and the file costs more than a line does
 
 /// `audit-2026-01-02T03-04-05.006.log` beside `audit.log`: the names sort by time.
-std::string put_aside(const fs::path& path) {
-  auto now = std::chrono::system_clock::now();
+std::string name_at(const fs::path& path, instant now) {
   auto seconds = std::chrono::system_clock::to_time_t(now);
   auto ms =
     std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch()).count() % 1000;
@@ -27,6 +26,14 @@ std::string put_aside(const fs::path& path) {
   std::snprintf(text + length, sizeof text - length, ".%03d", static_cast<int>(ms));
   return (path.parent_path() / (path.stem().string() + "-" + text + path.extension().string()))
     .string();
+}
+
+/// A name that no file has: a rename onto one of the same millisecond would lose its events.
+std::string put_aside(const fs::path& path) {
+  instant at = std::chrono::system_clock::now();
+  for (std::error_code none; fs::exists(name_at(path, at), none);)
+    at += 1ms;
+  return name_at(path, at);
 }
 
 } // namespace

@@ -63,6 +63,17 @@ TEST_CASE("audit log: a full file is put aside, and only so many stay") {
     CHECK(fs::file_size(f) == 91);
 }
 
+TEST_CASE("audit log: files that are put aside in one millisecond all stay") {
+  own_directory d;
+  for (int round = 0; round < 100; ++round) {
+    auto log =
+      lines::open({.path = (d.path / "audit.log").string(), .max_bytes = 100, .max_backups = 0});
+    REQUIRE(log);
+    (*log)->say(std::string(90, 'x'));
+  }
+  CHECK(d.files().size() == 100);
+}
+
 TEST_CASE("audit log: a file that cannot be opened is said to be so") {
   own_directory d;
   auto log = lines::open({.path = d.path.string()});
