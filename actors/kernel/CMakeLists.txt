@@ -3,7 +3,7 @@ troupe_module(actors_kernel
   SOURCES actor.cpp actor_inside.cpp ask.cpp clock.cpp elastic_pool.cpp errors.cpp home.cpp outside.cpp pool.cpp process.cpp types.cpp
           links/frame.cpp links/link_ends.cpp links/link_host.cpp links/link_peer.cpp links/link_receive.cpp links/links.cpp
           supervision/scope.cpp supervision/stable.cpp supervision/supervision.cpp supervision/supervisor.cpp
-          trace/asker.cpp trace/trace.cpp trace/trace_ring.cpp
+          trace/asker.cpp trace/remark.cpp trace/trace.cpp trace/trace_ring.cpp
   ALONE supervision/supervisor.cpp
   USES config_base)
 

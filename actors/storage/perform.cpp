@@ -1,5 +1,6 @@
 // The core's orders, in the order of their duty (store/raft/README.md).
 #include "actors/kernel/pool.hpp"
+#include "actors/storage/elections.hpp"
 #include "actors/storage/host.hpp"
 #include "store/raft/wire.hpp"
 
@@ -70,7 +71,10 @@ void step(host_ptr self, raft::event e) {
   while (!s.events.empty()) {
     auto next = std::move(s.events.front());
     s.events.pop_front();
-    perform(self, s.core->step(next));
+    auto todo = s.core->step(next);
+    if (todo.leadership)
+      remark_election(next, s.leadership, *todo.leadership, s.members);
+    perform(self, std::move(todo));
     if (s.core->members() != s.members)
       note_members(self);
   }

@@ -51,11 +51,14 @@ std::vector<std::string> blocks_of(const kernel::trace::recorder::ring& ring) {
 /// Goes from messages to their causes or effects, and on from those, until there is nothing new.
 class follower {
 public:
-  follower(library& from, chain way) : from_(from), way_(way) {}
+  follower(library& from, chain way, std::optional<instant> back_to)
+      : from_(from), way_(way), back_to_(back_to) {}
 
   void take(std::vector<message> found) {
     for (auto& m : found) {
       known_.insert(raw(m.id));
+      if (back_to_ && m.ended < *back_to_)
+        continue;
       if (!is_old_round(m))
         note_next(m);
       else if (way_ == chain::causes)
@@ -119,6 +122,7 @@ private:
 
   library& from_;
   chain way_;
+  std::optional<instant> back_to_;
   std::vector<message> all_;
   std::vector<cause_id> next_;
   std::unordered_set<std::uint64_t> known_;
@@ -208,7 +212,7 @@ answer archive::search(const query& q, chain also) {
   auto found = from.search(q);
   if (also == chain::none)
     return in_order(std::move(found.events), found.more, from);
-  follower way{from, also};
+  follower way{from, also, q.back_to};
   way.take(std::move(found.events));
   auto whole = way.go_on();
   return in_order(way.all(), found.more || !whole, from);

@@ -25,6 +25,7 @@ struct query {
   std::string user; // who asked for it from outside
   std::optional<instant> since;
   std::optional<instant> until;
+  std::optional<instant> back_to; // a chain leaves out what had ended before
   duration longer_than{}; // its handling
   std::optional<kernel::trace::outcome> outcome;
   std::vector<cause_id> ids;       // one of these; in order

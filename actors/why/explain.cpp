@@ -118,7 +118,7 @@ void explain_object(const facts& f, const json& o, answer& out) {
 
 answer explain(const facts& f) {
   if (f.about.what != matter::object)
-    return explain_messages(f);
+    return f.about.what == matter::request ? explain_request(f) : explain_election(f);
   const auto* o = subject_of(f);
   if (o == nullptr)
     return explain_missing(f);

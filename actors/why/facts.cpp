@@ -8,18 +8,6 @@
 namespace troupe::why {
 namespace {
 
-std::string escaped(std::string_view text) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
-  std::string out;
-  for (char c : text) {
-    bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9')
-                 || std::string_view{"-._~"}.find(c) != std::string_view::npos;
-    auto byte = static_cast<unsigned char>(c);
-    out += plain ? std::string{c} : std::string{'%', digits[byte >> 4U], digits[byte & 15U]};
-  }
-  return out;
-}
-
 bool covers(const read& r, std::string_view plural, std::string_view ns) {
   return r.plural == plural && r.name.empty() && (r.ns.empty() || r.ns == ns);
 }
@@ -34,6 +22,18 @@ std::optional<instant> time_of_event(const json& event) {
 }
 
 } // namespace
+
+std::string escaped(std::string_view text) {
+  constexpr std::string_view digits = "0123456789ABCDEF";
+  std::string out;
+  for (char c : text) {
+    bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9')
+                 || std::string_view{"-._~"}.find(c) != std::string_view::npos;
+    auto byte = static_cast<unsigned char>(c);
+    out += plain ? std::string{c} : std::string{'%', digits[byte >> 4U], digits[byte & 15U]};
+  }
+  return out;
+}
 
 std::string target_of(const read& r, std::string_view next) {
   auto out = r.group.empty() ? "/api/" + r.version : "/apis/" + r.group + "/" + r.version;

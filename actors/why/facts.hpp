@@ -30,7 +30,7 @@ struct question {
   matter what = matter::object;
   why::kind kind;
   std::string ns;    // empty: cluster-scoped
-  std::string name;  // of a request: its record's id; of an election: the master, or empty
+  std::string name;  // of a request: its Audit-Id; of an election: its term; empty: the last
   std::string field; // "spec.replicas": why it has its value; empty: why the object is as it is
 };
 
@@ -46,6 +46,8 @@ struct read {
 
   bool only_metadata() const { return group.empty() && plural == "secrets"; }
 };
+/// As a part of a URL.
+std::string escaped(std::string_view text);
 /// "/api/v1/namespaces/default/pods?limit=1000"; `next`: the `continue` of the page before.
 std::string target_of(const read& r, std::string_view next = {});
 
@@ -63,19 +65,17 @@ struct record {
   std::uint64_t id = 0;
   std::vector<std::uint64_t> causes;
   std::string process;
-  std::string sender;
   std::string receiver;
   std::string type;
   std::string object;
   instant enqueued{};
   instant started{};
   instant ended{};
-  std::string outcome; // handled, error, skipped, dropped
+  std::string note; // of a request's end: "CODE REASON"; of an election: the leader, or the term
   // Of a request from outside.
   std::string user;
   std::string verb;
   std::string path;
-  int status = 0; // HTTP code; 0: it is no request
 };
 
 struct facts {

@@ -1,7 +1,4 @@
-// Why a request was refused or slow, and why there was an election: from recorded messages.
-//
-// `facts::records` has the message that is asked about and what it led to (of a request), or what
-// led to it (of an election). Without records the answer says so.
+// What is explained from the trace, not from objects: requests and elections.
 #pragma once
 
 #include "actors/why/answer.hpp"
@@ -9,6 +6,9 @@
 
 namespace troupe::why {
 
-answer explain_messages(const facts& f);
+/// The record of the request that ended last; null: there is none.
+const record* newest_request(const facts& f);
+answer explain_request(const facts& f);
+answer explain_election(const facts& f);
 
 } // namespace troupe::why

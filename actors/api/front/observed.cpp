@@ -1,6 +1,7 @@
 #include "actors/api/front/observed.hpp"
 
-#include "actors/kernel/trace/trace.hpp"
+#include "actors/api/front/remarks.hpp"
+#include "actors/kernel/trace/asker.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -64,6 +65,8 @@ std::shared_ptr<observed> observed::begin(observers_ptr with, origin from, api::
   out->with_ = std::move(with);
   out->from_ = std::move(from);
   out->received_ = out->with_->now();
+  out->arrival_ = kernel::trace::current_cause();
+  out->asker_ = kernel::trace::current_asker();
   std::string body;
   auto bodies = out->with_->policy && out->with_->policy->bodies();
   if (!bodies)
@@ -126,6 +129,8 @@ void observed::ended(int code, const api::response* answer) {
   auto took = now - received_;
   with_->metrics->end(what_, code, took, mutates(what_.verb));
   say(audit::stage::response_complete, now, {.code = code, .of = answer});
+  if (!asker_.empty())
+    remark_request(what_, {from_.id, asker_, arrival_, took, code, answer});
   if (!with_->access
       || with_->seen.fetch_add(1, std::memory_order_relaxed) % with_->access_every != 0)
     return;

@@ -71,6 +71,8 @@ private:
   bool decided_once_ = false;
   bool over_ = false;
   instant received_{};
+  cause_id arrival_{}; // its first message in the trace
+  std::string asker_;  // of that
 };
 using observed_ptr = std::shared_ptr<observed>;
 

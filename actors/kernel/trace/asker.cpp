@@ -7,9 +7,9 @@
 namespace troupe::kernel::trace {
 
 std::string asker::text() const {
-  constexpr std::size_t longest[] = {64, 16, 160, 64, 46, 55};
+  constexpr std::size_t longest[] = {64, 16, 160, 64, 46, 55, 400};
   std::string out;
-  const std::string* fields[] = {&user, &verb, &path, &agent, &address, &parent};
+  const std::string* fields[] = {&user, &verb, &path, &agent, &address, &parent, &note};
   for (std::size_t i = 0; i < std::size(fields); ++i) {
     if (i != 0)
       out += '\n';
@@ -21,7 +21,8 @@ std::string asker::text() const {
 
 asker asker::read(std::string_view text) {
   asker out;
-  for (auto* field : {&out.user, &out.verb, &out.path, &out.agent, &out.address, &out.parent}) {
+  for (auto* field :
+       {&out.user, &out.verb, &out.path, &out.agent, &out.address, &out.parent, &out.note}) {
     auto end = std::min(text.find('\n'), text.size());
     *field = text.substr(0, end);
     text.remove_prefix(std::min(end + 1, text.size()));
@@ -32,6 +33,11 @@ asker asker::read(std::string_view text) {
 void asked_by(const asker& who) {
   if (auto* f = this_thread().handling; f && f->writing)
     f->asker = who.text();
+}
+
+std::string current_asker() {
+  const auto* f = this_thread().handling;
+  return f ? f->asker : std::string{};
 }
 
 std::vector<std::pair<cause_id, asker>> askers_between(recorder& of, std::uint64_t from,

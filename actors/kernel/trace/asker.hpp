@@ -17,6 +17,7 @@ struct asker {
   std::string agent;
   std::string address;
   std::string parent; // the caller's span: the request's `traceparent` (W3C), or empty
+  std::string note;   // of a remark (remark.hpp): what there is to say
   bool operator==(const asker&) const = default;
 
   /// One line for each field, cut to what records have room for.
@@ -26,6 +27,9 @@ struct asker {
 
 /// Says who asked with the message being handled.
 void asked_by(const asker& who);
+
+/// What asked_by() said of the message being handled, as its text(); empty: nothing.
+std::string current_asker();
 
 /// Who asked with the messages that were recorded between two positions.
 std::vector<std::pair<cause_id, asker>> askers_between(recorder& of, std::uint64_t from,

@@ -2,6 +2,7 @@
 #include "actors/api/http/mapping.hpp"
 #include "actors/main/commands/cluster.hpp"
 #include "actors/main/commands/trace_view.hpp"
+#include "actors/main/process/trace_collector.hpp"
 #include "actors/main/program.hpp"
 
 #include <nlohmann/json.hpp>
@@ -25,6 +26,7 @@ struct trace_wishes {
   bool follow = false;
   std::uint32_t rate = 1000;
   std::string kubeconfig;      // ask the API that it names; empty: each process
+  std::string collector;       // gets what is found, which is not printed then
   std::string format = "text"; // text, json, otlp, jaeger, mermaid
 };
 
@@ -42,6 +44,16 @@ void print(const trace_events& chain, const std::string& format) {
     std::cout << as_mermaid(chain) << std::flush;
   else
     std::cout << as_text(chain) << std::flush;
+}
+
+result<void> deliver(const trace_events& chain, const trace_wishes& o) {
+  if (o.collector.empty()) {
+    print(chain, o.format);
+    return {};
+  }
+  CHECK_RETURN(send_to_collector(o.collector, chain));
+  std::cout << chain.size() << " messages sent to " << o.collector << std::endl;
+  return {};
 }
 
 /// Masters and nodes that run.
@@ -126,14 +138,14 @@ trace_answer ask_each(cluster_client& cluster, const trace_question& what) {
                       });
 }
 
-int show_once(trace_answer found, const trace_wishes& o, const trace_question& what) {
+result<int> show_once(trace_answer found, const trace_wishes& o, const trace_question& what) {
   for (const auto& why : found.missing)
     std::cerr << "troupe: trace of " << why.message << std::endl;
   if (what.causes)
     keep(found.events, o.which);
   if (found.events.empty())
     return report_nothing(o, found);
-  print(found.events, o.format);
+  CHECK_RETURN(deliver(found.events, o));
   if (found.more)
     std::cerr << "troupe: these are the newest; there are more: choose with --between, --actor, "
                  "--type, --user, --longer-than or --outcome"
@@ -166,7 +178,7 @@ std::uint64_t go_on(cluster_client& cluster, const std::string& name, std::size_
 }
 
 /// Until somebody ends it.
-int follow(cluster_client& cluster, const trace_wishes& o) {
+result<int> follow(cluster_client& cluster, const trace_wishes& o) {
   std::map<std::string, std::uint64_t> positions;
   auto all = speakers(cluster);
   for (const auto& name : all)
@@ -183,7 +195,7 @@ int follow(cluster_client& cluster, const trace_wishes& o) {
     auto chain = causal_chain(fresh, o.object);
     keep(chain, o.which);
     if (!chain.empty())
-      print(chain, o.format);
+      CHECK_RETURN(deliver(chain, o));
     if (left_out > 0)
       std::cerr << "troupe: " << left_out << " messages are left out: more than --rate"
                 << std::endl;
@@ -209,8 +221,10 @@ result<int> run_trace(const common_options& common, trace_wishes o) {
     return show_once(std::move(found), o, what);
   }
   OR_RETURN(auto cluster, cluster_client::open(common));
-  auto code = o.follow && o.object.empty() ? 0 : show_once(ask_each(cluster, what), o, what);
-  return o.follow ? follow(cluster, o) : code;
+  if (o.follow && o.object.empty())
+    return follow(cluster, o);
+  auto shown = show_once(ask_each(cluster, what), o, what);
+  return o.follow && shown ? follow(cluster, o) : shown;
 }
 
 } // namespace
@@ -231,6 +245,7 @@ command trace_command(options& line) {
     .within(1, 100'000);
   line.add("--kubeconfig", o->kubeconfig, "ask the API that this file names, as its user")
     .existing_file();
+  line.add("--collector", o->collector, "send them there instead: HOST:PORT or URL of OTLP/HTTP");
   line.add("-o,--output", o->format, "text, json, otlp, jaeger or mermaid")
     .one_of({"text", "json", "otlp", "jaeger", "mermaid"});
   return [o](const common_options& common) { return run_trace(common, *o); };

@@ -36,12 +36,6 @@ std::string clock_text(std::int64_t ns) {
   return text;
 }
 
-std::string hex(std::uint64_t id, int digits) {
-  char text[40];
-  std::snprintf(text, sizeof(text), "%0*llx", digits, static_cast<unsigned long long>(id));
-  return text;
-}
-
 } // namespace
 
 trace_events causal_chain(const trace_events& all, const std::string& object) {
@@ -133,6 +127,8 @@ std::string as_text(const trace_events& chain) {
       out += "  " + by->value("user", "") + ": " + by->value("verb", "") + " "
              + by->value("path", "") + " (" + by->value("agent", "") + ", "
              + by->value("address", "") + ")";
+    if (auto note = e.value("note", ""); !note.empty())
+      out += "  " + note;
     out += "  (" + std::to_string(took) + " us";
     if (auto outcome = e.value("outcome", ""); outcome != "handled")
       out += ", " + outcome;
@@ -148,74 +144,6 @@ std::string as_mermaid(const trace_events& chain) {
            + actor_of(e, "receiver") + ": " + e.value("type", "") + " " + e.value("object", "")
            + "\n";
   return out;
-}
-
-json as_otlp(const trace_events& chain) {
-  std::map<std::string, json> spans;
-  for (const auto& e : chain) {
-    auto causes = e.value("causes", json::array());
-    auto root = causes.empty() ? id_of(e) : causes.front().get<std::uint64_t>();
-    json links = json::array();
-    for (const auto& c : causes)
-      links.push_back({{"traceId", hex(c.get<std::uint64_t>(), 32)},
-                       {"spanId", hex(c.get<std::uint64_t>(), 16)}});
-    json span = {
-      {"traceId", hex(root, 32)},
-      {"spanId", hex(id_of(e), 16)},
-      {"name", e.value("type", "")},
-      {"kind", 5},
-      {"startTimeUnixNano", std::to_string(e.value("started", std::int64_t{0}))},
-      {"endTimeUnixNano", std::to_string(e.value("ended", std::int64_t{0}))},
-      {"links", links},
-      {"attributes",
-       json::array({{{"key", "receiver"}, {"value", {{"stringValue", e.value("receiver", "")}}}},
-                    {{"key", "sender"}, {"value", {{"stringValue", e.value("sender", "")}}}},
-                    {{"key", "object"}, {"value", {{"stringValue", e.value("object", "")}}}}})}};
-    if (!causes.empty())
-      span["parentSpanId"] = hex(root, 16);
-    spans[e.value("process", "")].push_back(std::move(span));
-  }
-  json resources = json::array();
-  for (auto& [process, list] : spans)
-    resources.push_back(
-      {{"resource",
-        {{"attributes",
-          json::array({{{"key", "service.name"}, {"value", {{"stringValue", process}}}}})}}},
-       {"scopeSpans", json::array({{{"scope", {{"name", "troupe"}}}, {"spans", list}}})}});
-  return {{"resourceSpans", resources}};
-}
-
-json as_jaeger(const trace_events& chain) {
-  json spans = json::array();
-  json processes = json::object();
-  auto trace = chain.empty() ? std::string{} : hex(id_of(chain.front()), 32);
-  for (const auto& e : chain) {
-    json references = json::array();
-    for (const auto& c : e.value("causes", json::array()))
-      references.push_back({{"refType", references.empty() ? "CHILD_OF" : "FOLLOWS_FROM"},
-                            {"traceID", trace},
-                            {"spanID", hex(c.get<std::uint64_t>(), 16)}});
-    json tags = json::array();
-    for (const char* key : {"sender", "receiver", "object", "outcome"})
-      tags.push_back({{"key", key}, {"type", "string"}, {"value", e.value(key, "")}});
-    auto by = e.value("asked_by", json::object());
-    for (const auto& [key, value] : by.items())
-      tags.push_back({{"key", "request." + key}, {"type", "string"}, {"value", value}});
-    auto process = e.value("process", "");
-    processes[process] = {{"serviceName", process}, {"tags", json::array()}};
-    auto started = e.value("started", std::int64_t{0});
-    spans.push_back({{"traceID", trace},
-                     {"spanID", hex(id_of(e), 16)},
-                     {"operationName", e.value("type", "")},
-                     {"references", references},
-                     {"startTime", started / 1000},
-                     {"duration", (e.value("ended", started) - started) / 1000},
-                     {"tags", tags},
-                     {"logs", json::array()},
-                     {"processID", process}});
-  }
-  json one = {{"traceID", trace}, {"spans", spans}, {"processes", processes}};
-  return {{"data", json::array({one})}};
 }
 
 } // namespace troupe::program

@@ -1,7 +1,7 @@
 // The messages of many processes as one story: which belong to it, and how they are shown.
 #pragma once
 
-#include "actors/main/process/trace_search.hpp"
+#include "actors/main/process/trace_spans.hpp"
 #include "config/base/clock.hpp"
 #include "config/base/result.hpp"
 
@@ -34,9 +34,5 @@ std::string time_text(std::int64_t ns); // "2026-11-22T16:41:34Z"
 
 std::string as_text(const trace_events& chain);
 std::string as_mermaid(const trace_events& chain);
-/// OTLP in JSON: one ResourceSpans per process.
-nlohmann::json as_otlp(const trace_events& chain);
-/// What Jaeger's page takes as a file: one trace.
-nlohmann::json as_jaeger(const trace_events& chain);
 
 } // namespace troupe::program

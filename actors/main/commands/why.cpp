@@ -2,8 +2,7 @@
 #include "actors/api/http/client.hpp"
 #include "actors/main/master/https_get.hpp"
 #include "actors/main/program.hpp"
-#include "actors/why/ask.hpp"
-#include "actors/why/explain.hpp"
+#include "actors/why/inquire.hpp"
 #include "config/kubeconfig/kubeconfig.hpp"
 
 #include <cstdlib>
@@ -25,11 +24,6 @@ struct why_options {
 };
 
 constexpr duration read_deadline = 30s;
-constexpr std::string_view metadata_only =
-  "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,"
-  "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
-constexpr std::string_view discovery =
-  "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
 /// The caller's own: as kubectl finds it, or that of the cluster in --data-dir.
 result<kubeconfig::access> own_access(const common_options& common, const why_options& o) {
@@ -82,24 +76,6 @@ public:
   }
 
   /// A failure is of the connection; what the API refuses is in the reply.
-  result<why::reply> get(const why::read& r) {
-    json whole;
-    std::string next;
-    do {
-      OR_RETURN(auto page, ask(why::target_of(r, next),
-                               r.only_metadata() ? metadata_only : "application/json"));
-      if (page.refused)
-        return page;
-      next = why::text(page.tree, {"metadata", "continue"});
-      if (whole.is_null())
-        whole = std::move(page.tree);
-      else
-        for (auto& item : page.tree["items"])
-          whole["items"].push_back(std::move(item));
-    } while (r.name.empty() && !next.empty());
-    return why::reply_of(r, std::move(whole));
-  }
-
   result<why::reply> ask(const std::string& target, std::string_view accept) {
     http::request what{.method = "GET",
                        .target = prefix_ + target,
@@ -109,15 +85,7 @@ public:
     if (!token_.empty())
       what.fields.add("Authorization", "Bearer " + token_);
     OR_RETURN(auto answer, by_->ask(std::move(what), read_deadline));
-    auto tree = json::parse(answer.body ? *answer.body : std::string_view{}, nullptr, false);
-    if (answer.code < 300 && tree.is_object())
-      return why::reply{.tree = std::move(tree), .refused = std::nullopt};
-    auto message = why::text(tree, {"message"});
-    return why::reply{
-      .tree = {},
-      .refused =
-        failure{.reason = answer.code < 300 ? reason::internal : reason_of(answer.code),
-                .message = message.empty() ? "HTTP code " + std::to_string(answer.code) : message}};
+    return why::read_reply(answer.code, answer.body ? *answer.body : std::string_view{});
   }
 
 private:
@@ -126,42 +94,23 @@ private:
   std::string token_;
 };
 
-/// Kinds that are not built in are those that the API has beside them.
-result<why::question> question_of(reader& api, const why_options& o, const std::string& usual_ns) {
-  auto read = [&](const std::vector<why::named_kind>& kinds) {
-    return why::read_question(kinds, o.object, o.ns, usual_ns, o.field);
-  };
-  auto q = read(why::kinds_of(*schema::built_in()));
-  if (q || q.error().reason != reason::not_found)
-    return q;
-  OR_RETURN(auto more, api.ask("/apis", discovery));
-  return more.refused ? q : read(why::kinds_of(more.tree));
-}
-
 result<int> run_why(const common_options& common, const why_options& o) {
   OR_RETURN(auto as, own_access(common, o));
   OR_RETURN(auto api, reader::open(as));
-  auto unreachable = [&](const failure& f) {
-    return failure{.reason = f.reason == reason::bad_request ? reason::unavailable : f.reason,
-                   .message = "ask " + as.server + ": " + f.message
+  auto get = [&](const std::string& target, std::string_view accept) -> result<why::reply> {
+    auto answered = api.ask(target, accept);
+    for (int again = 0; !answered && again < 2; ++again) // a master died: the next one answers
+      answered = api.ask(target, accept);
+    if (answered)
+      return answered;
+    return failure{.reason = reason::unavailable,
+                   .message = "ask " + as.server + ": " + answered.error().message
                               + "; `troupe status` says whether the cluster runs"};
   };
-  auto q = question_of(api, o, as.ns);
-  if (!q)
-    return q.error().message.starts_with("why ") || q.error().reason == reason::bad_request
-             ? std::move(q).error()
-             : unreachable(q.error());
-  why::facts f{
-    .now = std::chrono::system_clock::now(), .about = std::move(*q), .replies = {}, .records = {}};
-  for (auto next = why::wanted(f); !next.empty(); next = why::wanted(f))
-    for (const auto& r : next) {
-      auto answered = api.get(r);
-      if (!answered)
-        return unreachable(answered.error());
-      f.replies.emplace(r, std::move(*answered));
-    }
-  auto a = why::explain(f);
-  std::cout << (o.format == "json" ? why::as_json(a).dump(2) + "\n" : why::as_text(a))
+  why::inquiry asked{.object = o.object, .field = o.field, .ns = o.ns, .usual_ns = as.ns};
+  OR_RETURN(auto a, why::inquire(asked, get, std::chrono::system_clock::now()));
+  auto tree = why::as_json(a).dump(2, ' ', false, json::error_handler_t::replace);
+  std::cout << (o.format == "json" ? tree + "\n" : why::as_text(a))
             << std::flush;
   return a.known ? 0 : 1;
 }
@@ -172,7 +121,8 @@ command why_command(options& line) {
   auto o = std::make_shared<why_options>();
   line
     .add("object", o->object,
-         "KIND/NAME or KIND/NAMESPACE/NAME; kinds as kubectl names them: po/web-1")
+         "KIND/NAME or KIND/NAMESPACE/NAME; kinds as kubectl names them: po/web-1; or "
+         "request[/AUDIT-ID], election[/TERM]")
     .required();
   line.add("field", o->field, "why this field has its value, as spec.replicas");
   line.add("-n,--namespace", o->ns, "the object's namespace (default: the context's)");

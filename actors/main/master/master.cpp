@@ -17,6 +17,8 @@
 #include "actors/main/master/renewal/keeper.hpp"
 #include "actors/main/master/renewal/plan.hpp"
 #include "actors/main/master/status.hpp"
+#include "actors/main/master/trace_export.hpp"
+#include "actors/main/master/why_page.hpp"
 #include "actors/main/process/host_process.hpp"
 #include "actors/main/process/pages.hpp"
 #include "actors/main/process/trace_of_all.hpp"
@@ -161,7 +163,7 @@ trace_of_all_dependencies master::trace_everywhere() {
           .linked = linked,
           .reader = reader,
           .api = wires_.api.front().handle(),
-          .kinds = catalog_};
+          .kinds = [kinds = kinds_] { return kinds->newest(); }};
 }
 
 std::vector<front::page_entry> master::pages() {
@@ -177,6 +179,7 @@ std::vector<front::page_entry> master::pages() {
       return trace_of_all(d, what, who);
     });
   out.insert(out.begin(), {.prefix = join::path, .anonymous = true, .serve = knock});
+  out.insert(out.begin(), why_page(trace_everywhere()));
   auto of_members = members_pages(members_.handle());
   out.insert(out.begin(), of_members.begin(), of_members.end());
   out.insert(out.begin(), backup_page(backups_.handle()));
@@ -321,6 +324,8 @@ result<kernel::tree> master::tree() {
   for (auto& part :
        {front(), door(), members(), backups(), renewer(), keeper(), trace_reader(host_, trace_)})
     edge.push_back(part);
+  if (!with_.otlp_endpoint.empty())
+    edge.push_back(trace_export(with_.otlp_endpoint, host_.archive(), trace_everywhere()));
   OR_RETURN(auto chain, admission::make_chain(with_.enable_admission, with_.disable_admission));
   for (const auto& line : admission::warnings_of(with_.enable_admission, with_.disable_admission))
     std::cerr << "troupe: " << line << std::endl;

@@ -3,6 +3,7 @@
 #include "actors/api/http/credentials.hpp"
 #include "actors/api/http/mapping.hpp"
 #include "actors/kernel/outside.hpp"
+#include "actors/main/process/trace_page.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -65,7 +66,8 @@ private:
     if (!fresh)
       return known->second;
     std::set<std::string_view> groups;
-    for (const auto* r : with_.kinds->resources())
+    auto kinds = with_.kinds();
+    for (const auto* r : kinds->resources())
       if (r->plural == kind)
         groups.insert(r->group);
     attributes["resource"] = kind;
@@ -97,17 +99,13 @@ std::string query_of(const http::target& asked) {
 void hide_others(trace_events& events, const may_get& may) {
   std::erase_if(events, [&](const json& e) {
     auto object = e.value("object", "");
-    return object.empty() || !may(object);
+    return object.empty() || e.contains("note") || !may(object);
   });
   for (auto& e : events)
     e.erase("asked_by"); // somebody else's request
 }
 
-result<json> trace_of_all(const trace_of_all_dependencies& with, const http::request& what,
-                          const api::user& who) {
-  OR_RETURN(auto asked, http::parse_target(what.target));
-  OR_RETURN(auto shown, http::credentials_of(what));
-  auto processes = with.linked();
+trace_answer search_linked(const trace_of_all_dependencies& with, const trace_question& what) {
   auto ask = [&](const std::string& process, const std::string& target) -> result<json> {
     search_messages question{target.substr(target.find('?') + 1)};
     OR_RETURN(auto found, kernel::ask_and_wait(with.process, with.reader(process),
@@ -117,8 +115,17 @@ result<json> trace_of_all(const trace_of_all_dependencies& with, const http::req
       return failure{.reason = reason::internal, .message = "its answer is no JSON"};
     return tree;
   };
-  auto found = search_trace(
-    processes, {.query = query_of(asked), .causes = asked.option("chain") == "causes"}, ask);
+  return search_trace(with.linked(), what, ask);
+}
+
+result<json> trace_of_all(const trace_of_all_dependencies& with, const http::request& what,
+                          const api::user& who) {
+  OR_RETURN(auto asked, http::parse_target(what.target));
+  OR_RETURN(auto shown, http::credentials_of(what));
+  CHECK_RETURN(read_query(asked)); // or each process would be called missing for refusing it
+  auto found = search_linked(with, {.query = query_of(asked),
+                                    .causes = asked.option("chain") == "causes",
+                                    .back_to = std::string{asked.option("back-to")}});
   rights r{with, who, std::move(shown)};
   if (!r.may_all())
     hide_others(found.events, [&](const std::string& object) { return r.may_see(object); });

@@ -27,8 +27,11 @@ struct trace_of_all_dependencies {
   std::function<std::vector<std::string>()> linked;             // processes that can be asked now
   std::function<trace_reader_actor(const std::string&)> reader; // of one of them, or of this one
   client::api_actor api;
-  schema::catalog_ptr kinds;
+  std::function<schema::catalog_ptr()> kinds; // custom ones too
 };
+
+/// Everything, whoever asks. Waits for others: not for an actor's thread.
+trace_answer search_linked(const trace_of_all_dependencies& with, const trace_question& what);
 
 /// Waits for others: not for an actor's thread.
 result<nlohmann::json> trace_of_all(const trace_of_all_dependencies& with,

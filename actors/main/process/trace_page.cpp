@@ -63,6 +63,13 @@ instant at(std::uint64_t ns) { return instant{duration{static_cast<std::int64_t>
 
 std::int64_t ns(instant t) { return t.time_since_epoch().count(); }
 
+/// Clients send any bytes, and records cut texts anywhere: JSON takes neither.
+json as_utf8(const std::string& text) {
+  if (std::ranges::all_of(text, [](unsigned char c) { return c < 0x80; }))
+    return text;
+  return json::parse(json(text).dump(-1, ' ', false, json::error_handler_t::replace));
+}
+
 json listed(const std::vector<traces::message>& events) {
   json out = json::array();
   for (const auto& e : events)
@@ -101,6 +108,10 @@ result<traces::query> read_query(const http::target& asked) {
   if (asked.has("until")) {
     OR_RETURN(auto until, number("until", asked.option("until")));
     q.until = at(until);
+  }
+  if (asked.has("back-to")) {
+    OR_RETURN(auto back_to, number("back-to", asked.option("back-to")));
+    q.back_to = at(back_to);
   }
   OR_RETURN(auto longer, number_of(asked, "longer", 0));
   q.longer_than = duration{static_cast<std::int64_t>(longer)};
@@ -142,20 +153,22 @@ json message_json(const traces::message& e) {
               {"sender", e.sender},
               {"receiver", e.receiver},
               {"type", e.type},
-              {"object", e.object},
+              {"object", as_utf8(e.object)},
               {"enqueued", ns(e.enqueued)},
               {"started", ns(e.started)},
               {"ended", ns(e.ended)},
               {"outcome", kernel::trace::name_of(e.outcome)}};
   if (const auto& by = e.asked_by; !by.user.empty()) {
-    out["asked_by"] = {{"user", by.user},
-                       {"verb", by.verb},
-                       {"path", by.path},
-                       {"agent", by.agent},
+    out["asked_by"] = {{"user", as_utf8(by.user)},
+                       {"verb", as_utf8(by.verb)},
+                       {"path", as_utf8(by.path)},
+                       {"agent", as_utf8(by.agent)},
                        {"address", by.address}};
     if (!by.parent.empty())
-      out["asked_by"]["traceparent"] = by.parent;
+      out["asked_by"]["traceparent"] = as_utf8(by.parent);
   }
+  if (!e.asked_by.note.empty())
+    out["note"] = as_utf8(e.asked_by.note);
   return out;
 }
 

@@ -3,6 +3,7 @@
 //   ?object=deployment/web&actor=&type=&user=&since=NS&until=NS&longer=NS&outcome=&ids=1,2&caused-by=3
 //   &limit=   at most so many, the newest
 //   &chain=causes|effects   also what led to them, or what they led to, in this process
+//   &back-to=NS             of that chain nothing that had ended before
 //   ?after=POSITION         instead: what the process has in memory from there on, to follow it
 #pragma once
 

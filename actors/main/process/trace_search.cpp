@@ -55,7 +55,7 @@ public:
   }
 
   /// Goes back from process to process until nobody knows more.
-  void ask_for_causes() {
+  void ask_for_causes(const std::string& chain) {
     for (int hop = 0; hop < most_hops && out_.events.size() < most_messages; ++hop) {
       std::map<std::string, std::vector<std::uint64_t>> at;
       for (auto id : wanted_)
@@ -71,7 +71,7 @@ public:
         return;
       for (const auto& [process, ids] : at)
         for (std::size_t from = 0; from < ids.size(); from += ids_at_once)
-          ask(process, "chain=causes&ids=" + text_of(ids, from));
+          ask(process, chain + "&ids=" + text_of(ids, from));
     }
     out_.more = true;
   }
@@ -105,11 +105,30 @@ private:
 trace_answer search_trace(const std::vector<std::string>& processes, const trace_question& what,
                           const ask_process& ask) {
   searching s{processes, ask};
+  auto chain = "chain=causes" + (what.back_to.empty() ? "" : "&back-to=" + what.back_to);
   for (const auto& p : processes)
-    s.ask(p, what.query + (what.causes ? "&chain=causes" : ""));
+    s.ask(p, what.query + (what.causes ? "&" + chain : ""));
   if (what.causes)
-    s.ask_for_causes();
+    s.ask_for_causes(chain);
   return s.take();
+}
+
+trace_events following(const trace_events& events, std::uint64_t first) {
+  std::map<std::uint64_t, std::vector<std::uint64_t>> effects;
+  for (const auto& e : events)
+    for (const auto& c : e.value("causes", json::array()))
+      effects[c.get<std::uint64_t>()].push_back(id_in(e));
+  std::unordered_set<std::uint64_t> reached;
+  for (std::vector open{first}; !open.empty();) {
+    auto id = open.back();
+    open.pop_back();
+    if (reached.insert(id).second)
+      open.insert(open.end(), effects[id].begin(), effects[id].end());
+  }
+  trace_events out;
+  std::ranges::copy_if(events, std::back_inserter(out),
+                       [&](const json& e) { return reached.contains(id_in(e)); });
+  return out;
 }
 
 void put_in_order(trace_events& events) {

@@ -19,6 +19,7 @@ using trace_events = std::vector<nlohmann::json>;
 struct trace_question {
   std::string query;   // of /troupe/trace, without `chain`
   bool causes = false; // also what led to the messages, wherever that was
+  std::string back_to; // ns since the epoch: no causes that had ended before; empty: all
 };
 
 struct trace_answer {
@@ -35,6 +36,9 @@ using ask_process =
 
 trace_answer search_trace(const std::vector<std::string>& processes, const trace_question& what,
                           const ask_process& ask);
+
+/// The message `first` and all among `events` that it led to, in their order.
+trace_events following(const trace_events& events, std::uint64_t first);
 
 /// In order of time; what two processes or pages both had stays once.
 void put_in_order(trace_events& events);

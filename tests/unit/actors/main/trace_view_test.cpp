@@ -47,6 +47,28 @@ TEST_CASE("trace: OTLP has a resource per process and links to every cause") {
   CHECK(tree["resourceSpans"][1]["scopeSpans"][0]["spans"][0]["links"].size() == 1);
 }
 
+TEST_CASE("trace: what a request led to is in its caller's trace, if that is well named") {
+  const std::string theirs = "4bf92f3577b34da6a3ce929d0e0e4736";
+  auto spans = [](const std::string& traceparent) {
+    auto asked = event(2, {}, "m", "", 2);
+    asked["asked_by"] = {{"traceparent", traceparent}};
+    auto tree = as_otlp(
+      {event(1, {}, "m", "", 1), asked, event(3, {1, 2}, "m", "", 3), event(4, {3}, "m", "", 4)});
+    return tree["resourceSpans"][0]["scopeSpans"][0]["spans"];
+  };
+  auto all = spans("00-" + theirs + "-00f067aa0ba902b7-01");
+  CHECK(all[0]["traceId"] != theirs);
+  CHECK(all[1]["parentSpanId"] == "00f067aa0ba902b7");
+  CHECK(all[2]["parentSpanId"] == all[1]["spanId"]);
+  CHECK(all[3]["traceId"] == theirs);
+  for (const auto& wrong : {theirs, "00-" + theirs + "-0000000000000000-01",
+                            "ff-" + theirs + "-00f067aa0ba902b7-01"}) {
+    all = spans(wrong);
+    CHECK(all[3]["traceId"] == all[0]["traceId"]);
+    CHECK_FALSE(all[1].contains("parentSpanId"));
+  }
+}
+
 TEST_CASE("trace: Jaeger gets one trace, whose first cause is the parent") {
   auto tree = as_jaeger({event(1, {}, "m1", "", 1), event(2, {1, 7}, "m2", "", 2)});
   REQUIRE(tree["data"].size() == 1);

@@ -55,11 +55,11 @@ TEST_CASE("settings: every key of the released program is read, and has the same
 }
 
 TEST_CASE("settings: a setting that no code follows yet is taken, and said to have no effect") {
-  auto m = load<master>({.sets = {"dataDir=/x", "otlpEndpoint=a:1"}});
+  auto m = load<master>({.sets = {"dataDir=/x", "snapshotEntries=50000"}});
   REQUIRE(m);
   auto said = without_effect(*m);
   REQUIRE(said.size() == 1);
-  CHECK(said[0].starts_with("the setting otlpEndpoint has no effect yet: "));
+  CHECK(said[0].starts_with("the setting snapshotEntries has no effect yet: "));
   CHECK(without_effect(master{}).empty());
 }
 

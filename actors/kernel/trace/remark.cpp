@@ -1,0 +1,28 @@
+#include "actors/kernel/trace/remark.hpp"
+
+#include "actors/kernel/trace/trace_ring.hpp"
+
+namespace troupe::kernel::trace {
+
+void remark(const std::type_info& type, const happening& what) {
+  const auto* during = this_thread().handling;
+  if (!during || !during->writing)
+    return;
+  auto& ring = const_cast<recorder*>(during->of)->inside(); // no recorder is made const
+  auto now = during->writing->started;
+  record r{.id = ring.next_id(),
+           .cause = during->id,
+           .sender = during->path,
+           .receiver = during->path,
+           .type = {.rtti = &type},
+           .enqueued = now - what.lasted.count(),
+           .started = now - what.lasted.count(),
+           .ended = now};
+  r.name_object(what.object);
+  if (raw(what.begun_with) != 0 && what.begun_with != during->id)
+    ring.write({.id = r.id, .cause = what.begun_with, .what = record::kind::also});
+  ring.write_text(r.id, what.by.text());
+  ring.write(r);
+}
+
+} // namespace troupe::kernel::trace

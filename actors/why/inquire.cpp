@@ -1,0 +1,119 @@
+#include "actors/why/inquire.hpp"
+
+#include "actors/why/ask.hpp"
+#include "actors/why/explain.hpp"
+#include "actors/why/messages.hpp"
+
+namespace troupe::why {
+namespace {
+
+constexpr std::string_view plain_json = "application/json";
+constexpr std::string_view metadata_only =
+  "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,"
+  "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+constexpr std::string_view all_groups =
+  "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
+
+/// All pages of a list.
+result<reply> get_whole(const getter& get, const read& r) {
+  json whole;
+  std::string next;
+  do {
+    OR_RETURN(auto page, get(target_of(r, next), r.only_metadata() ? metadata_only : plain_json));
+    if (page.refused)
+      return page;
+    next = text(page.tree, {"metadata", "continue"});
+    if (whole.is_null())
+      whole = std::move(page.tree);
+    else
+      for (auto& item : page.tree["items"])
+        whole["items"].push_back(std::move(item));
+  } while (r.name.empty() && !next.empty());
+  return reply_of(r, std::move(whole));
+}
+
+/// Kinds that are not built in are those that the API has beside them.
+result<question> question_of(const inquiry& asked, const getter& get) {
+  auto slash = asked.object.find('/');
+  if (auto word = asked.object.substr(0, slash); word == "request" || word == "election")
+    return question{.what = word == "request" ? matter::request : matter::election,
+                    .name = slash == std::string::npos ? "" : asked.object.substr(slash + 1)};
+  auto among = [&](const std::vector<named_kind>& kinds) {
+    return read_question(kinds, asked.object, asked.ns, asked.usual_ns, asked.field);
+  };
+  auto q = among(kinds_of(*schema::built_in()));
+  if (q || q.error().reason != reason::not_found)
+    return q;
+  OR_RETURN(auto more, get("/apis", all_groups));
+  return more.refused ? q : among(kinds_of(more.tree));
+}
+
+record record_of(const json& e) {
+  auto moment = [&](std::string_view name) { return instant{duration{number(e, {name})}}; };
+  return {.id = e.value("id", std::uint64_t{0}),
+          .causes = e.value("causes", std::vector<std::uint64_t>{}),
+          .process = text(e, {"process"}),
+          .receiver = text(e, {"receiver"}),
+          .type = text(e, {"type"}),
+          .object = text(e, {"object"}),
+          .enqueued = moment("enqueued"),
+          .started = moment("started"),
+          .ended = moment("ended"),
+          .note = text(e, {"note"}),
+          .user = text(e, {"asked_by", "user"}),
+          .verb = text(e, {"asked_by", "verb"}),
+          .path = text(e, {"asked_by", "path"})};
+}
+
+result<void> add_records(facts& f, const getter& get, const std::string& query) {
+  OR_RETURN(auto found, get("/troupe/trace?everywhere=true&" + query, plain_json));
+  if (found.refused)
+    return *found.refused;
+  for (const auto& e : list(found.tree, {"events"}))
+    f.records.push_back(record_of(e));
+  return {};
+}
+
+result<void> gather_request(facts& f, const getter& get) {
+  if (f.about.name.empty()) {
+    CHECK_RETURN(add_records(f, get, "limit=1&type=requests.refused"));
+    CHECK_RETURN(add_records(f, get, "limit=1&type=requests.slow"));
+  } else {
+    CHECK_RETURN(add_records(f, get, "object=requests/" + escaped(f.about.name)));
+  }
+  const auto* r = newest_request(f);
+  if (r == nullptr)
+    return {};
+  return add_records(f, get,
+                     "chain=causes&ids=" + std::to_string(r->id)
+                       + "&back-to=" + std::to_string(r->enqueued.time_since_epoch().count()));
+}
+
+} // namespace
+
+reply read_reply(int http_code, std::string_view body) {
+  auto tree = json::parse(body, nullptr, false);
+  if (http_code < 300 && tree.is_object())
+    return {.tree = std::move(tree)};
+  auto message = text(tree, {"message"});
+  return {.refused = failure{.reason = http_code < 300 ? reason::internal : reason_of(http_code),
+                             .message = message.empty() ? "HTTP code " + std::to_string(http_code)
+                                                        : message}};
+}
+
+result<answer> inquire(const inquiry& asked, const getter& get, instant now) {
+  OR_RETURN(auto about, question_of(asked, get));
+  facts f{.now = now, .about = std::move(about)};
+  if (f.about.what == matter::request)
+    CHECK_RETURN(gather_request(f, get));
+  if (f.about.what == matter::election)
+    CHECK_RETURN(add_records(f, get, "limit=1000&object=elections/store"));
+  for (auto next = wanted(f); !next.empty(); next = wanted(f))
+    for (const auto& r : next) {
+      OR_RETURN(auto answered, get_whole(get, r));
+      f.replies.emplace(r, std::move(answered));
+    }
+  return explain(f);
+}
+
+} // namespace troupe::why

@@ -1,0 +1,2 @@
+add_executable(bench_trace_search search_bench.cpp)
+target_link_libraries(bench_trace_search PRIVATE actors_trace)
