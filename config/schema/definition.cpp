@@ -1,9 +1,12 @@
 #include "config/schema/definition.hpp"
 
+#include "config/schema/conversion.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <charconv>
+#include <deque>
 #include <map>
 #include <tuple>
 
@@ -74,10 +77,19 @@ version_parts parts_of(std::string_view name) {
   return out;
 }
 
+/// What every custom_kind is: they are made here alone.
+struct defined_kind : custom_kind {
+  const conversion* converted = nullptr;
+};
+struct whole_definition : definition {
+  std::deque<defined_kind> kinds;
+  conversion converted;
+};
+
 /// Makes the kinds of one definition.
 class maker {
 public:
-  maker(const json& crd, const catalog& base, definition& out)
+  maker(const json& crd, const catalog& base, whole_definition& out)
       : crd_(crd)
       , spec_(part(crd, "spec"))
       , out_(out)
@@ -99,6 +111,13 @@ public:
     }
     for (auto* r : all)
       customs_.at(r)->stored = stored ? stored : r;
+    if (const auto& hook = part(part(spec_, "conversion"), "webhook"); hook.is_object()) {
+      out_.converted = {.server = std::make_shared<const json>(part(hook, "clientConfig")),
+                        .review_version = review_version_of(part(hook, "conversionReviewVersions")),
+                        .versions = {all.begin(), all.end()}};
+      for (auto& kind : out_.kinds)
+        kind.converted = &out_.converted;
+    }
     std::sort(out_.served.begin(), out_.served.end(), [](const resource* a, const resource* b) {
       return better_version(a->version, b->version);
     });
@@ -161,7 +180,7 @@ private:
   }
 
   custom_kind& custom_of(const resource& r, const json& v) {
-    auto& out = out_.texts.make_custom();
+    auto& out = out_.kinds.emplace_back();
     customs_[&r] = &out;
     const auto& meta = part(crd_, "metadata");
     out.definition = keep(text(meta, "name"));
@@ -215,7 +234,7 @@ private:
   const json& crd_;
   const json& spec_;
   json names_;
-  definition& out_;
+  whole_definition& out_;
   const type& meta_;
   const type& list_meta_;
   std::map<const resource*, custom_kind*> customs_;
@@ -299,9 +318,20 @@ bool is_established(const json& crd) {
 }
 
 definition_ptr compile(const json& crd, const catalog& base) {
-  auto out = std::make_shared<definition>();
+  auto out = std::make_shared<whole_definition>();
   maker{crd, base, *out}.make();
   return out;
+}
+
+const conversion* conversion_of(const resource& of) {
+  return of.custom ? static_cast<const defined_kind*>(of.custom)->converted : nullptr;
+}
+
+std::string review_version_of(const json& offered) {
+  for (const auto& version : offered)
+    if (version == "v1" || version == "v1beta1")
+      return version.get<std::string>();
+  return {};
 }
 
 catalog_ptr with_definitions(catalog_ptr base, std::vector<definition_ptr> all) {

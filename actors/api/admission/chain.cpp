@@ -28,9 +28,9 @@
   plugin(pod_topology_labels);                                                                     \
   place("Initializers", on);                                                                       \
   place("MutatingAdmissionPolicy", on);                                                            \
-  place("MutatingAdmissionWebhook", on);                                                           \
+  plugin(mutating_admission_webhook);                                                              \
   place("ValidatingAdmissionPolicy", on);                                                          \
-  place("ValidatingAdmissionWebhook", on);                                                         \
+  plugin(validating_admission_webhook);                                                            \
   plugin(resource_quota)
 
 namespace troupe::admission {

@@ -4,6 +4,7 @@
 // A session lasts while its client may have it: every half minute the API is asked again, as for a
 // new one, and whose credential or role ended, or whose pod is gone, is cut off.
 #include "actors/api/front/pods.hpp"
+#include "actors/api/front/proxied_target.hpp"
 #include "actors/api/front/state.hpp"
 #include "actors/api/http/handover.hpp"
 #include "actors/api/http/mapping.hpp"
@@ -63,6 +64,30 @@ void with_pod(pointer self, const session_ptr& s, const json& pod) {
   });
 }
 
+/// PodExecOptions and its kin, without their kind.
+std::string connect_options(const session& s) {
+  auto out = json::object();
+  auto asked = http::parse_target(s.handshake.target).value_or({});
+  if (s.what.subresource == "proxy") {
+    out["path"] = split_proxied(s.handshake.target, !s.what.ns.empty()).path;
+    asked.query.clear();
+  }
+  for (const auto& [name, value] : asked.query)
+    if (name == "command")
+      out[name].push_back(value);
+    else if (name == "container")
+      out[name] = asked.option(name);
+    else if (name == "ports")
+      out[name] = json::parse("[" + value.substr(0, value.find_first_not_of("0123456789,")) + "]",
+                              nullptr, false);
+  for (const char* stream : {"stdin", "stdout", "stderr", "tty"})
+    if (asked.is_on(stream))
+      out[stream] = true;
+  if (out.contains("ports") && !out["ports"].is_array())
+    out.erase("ports");
+  return out.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
 /// Whether an answer says that the session is over; what says nothing about it does not.
 bool ends(const result<client::called>& r, const std::string& pod_uid) {
   if (!r)
@@ -82,7 +107,7 @@ void fail(const session_ptr& s, const failure& why) {
 }
 
 void begin(pointer self, const session_ptr& s, std::function<void(std::string_view)> then) {
-  with_target_of(self, s->what, [s, then = std::move(then)](const result<client::called>& r) {
+  auto go = [s, then = std::move(then)](const result<client::called>& r) {
     s->what.trail = nullptr; // of this decision; later ones are not told
     if (!r)
       return fail(s, r.error());
@@ -91,7 +116,8 @@ void begin(pointer self, const session_ptr& s, std::function<void(std::string_vi
       return s->to.answer(http::to_http(r->answer));
     }
     then(*r->answer.body);
-  });
+  };
+  with_target_of(self, s->what, go, connect_options(*s));
 }
 
 void hand_over(pointer self, const session_ptr& s, const std::shared_ptr<http::client>& kubelet) {

@@ -180,6 +180,8 @@ void serve(pointer self, http::request what, const http::responder& to) {
   kernel::trace::asked_by(asker_of(what, who));
   if (const auto* page = page_of(self->state.with.pages, what))
     return serve_page(self, *page, std::move(what), who, to);
+  if (serve_aggregated(self, what, who, to))
+    return;
   auto shown = http::credentials_of(what);
   if (!shown)
     return to.answer(http::failure_response(shown.error()));

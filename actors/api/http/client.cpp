@@ -23,6 +23,7 @@ struct pool::dialling {
   tcp::resolver names;
   boost::asio::steady_timer timer;
   std::shared_ptr<call> for_call;
+  std::string refusal; // of client_settings::dial
 };
 
 void call::finish(result<void> how) {
@@ -80,6 +81,8 @@ void pool::dial(const std::shared_ptr<call>& one) {
   auto by = std::make_shared<dialling>(loop_);
   by->for_call = one;
   dialling_.push_back(by);
+  if (settings_.dial)
+    return dial_otherwise(by);
   by->timer.expires_after(settings_.connect_deadline);
   by->timer.async_wait([by](const boost::system::error_code& error) {
     if (error)
@@ -111,13 +114,28 @@ void pool::dial(const std::shared_ptr<call>& one) {
                           });
 }
 
+void pool::dial_otherwise(const std::shared_ptr<dialling>& by) {
+  settings_.dial([me = shared_from_this(), by](const result<int>& socket) {
+    boost::asio::post(me->loop_, [me, by, socket] {
+      boost::system::error_code error;
+      if (socket)
+        by->socket.assign(tcp::v4(), *socket, error);
+      else
+        by->refusal = socket.error().message;
+      me->connected(by, error);
+    });
+  });
+}
+
 void pool::connected(const std::shared_ptr<dialling>& by, const boost::system::error_code& error) {
   by->timer.cancel();
   dialling_.remove(by);
   auto one = std::exchange(by->for_call, nullptr);
   if (error || closed_ || !by->socket.is_open()) {
     --open_;
-    auto text = closed_ ? std::string{"the client is closed"} : error.message();
+    auto text = closed_ ? std::string{"the client is closed"}
+                : error ? error.message()
+                        : by->refusal;
     one->finish(failure{.reason = reason::unavailable,
                         .message = "connecting to " + settings_.host + ":"
                                    + std::to_string(settings_.port) + ": " + text});

@@ -12,7 +12,8 @@ constexpr std::size_t tunnel_buffer = 1U << 20;
 constexpr duration closing_deadline = 30s; // of a tunnel: for what is still to be sent
 
 bool may_repeat(const request& what) {
-  return what.method == "GET" || what.method == "HEAD" || what.method == "OPTIONS";
+  return what.method == "GET" || what.method == "HEAD" || what.method == "OPTIONS"
+         || what.fields.has("Idempotency-Key");
 }
 
 bool has_tls_port(const client_settings& with) { return with.port == 443; }

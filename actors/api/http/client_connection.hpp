@@ -63,6 +63,7 @@ private:
   struct dialling;
   void place(const std::shared_ptr<call>& one);
   void dial(const std::shared_ptr<call>& one);
+  void dial_otherwise(const std::shared_ptr<dialling>& by);
   void connected(const std::shared_ptr<dialling>& by, const boost::system::error_code& error);
   void serve_waiting();
 

@@ -1,8 +1,10 @@
 #include "actors/api/pipeline/change.hpp"
 
+#include "actors/api/pipeline/configured.hpp"
 #include "actors/api/pipeline/escalation.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "actors/api/rules/rules.hpp"
+#include "config/schema/conversion.hpp"
 #include "config/schema/walk.hpp"
 #include "config/versions/versions.hpp"
 
@@ -56,7 +58,7 @@ rules::field_errors check_rules(const context& c, const schema::resource& of, co
 
 /// The rules are written for the stored version; Events have theirs in both groups.
 rules::field_errors check_rules(const context& c, const json& tree, const json* old) {
-  if (speaks_stored(c) || c.of.group != c.stored.group)
+  if (speaks_stored(c) || c.of.group != c.stored.group || schema::conversion_of(c.of))
     return check_rules(c, c.of, tree, old);
   auto before = old ? as_stored(c, *old) : json();
   return check_rules(c, c.stored, as_stored(c, tree), old ? &before : nullptr);
@@ -159,7 +161,8 @@ result<void> run_step(const admission_chain& chain, admission& a,
                       admission_act admission_plugin::*which, const around_step& around) {
   auto step = [&](admission& it) -> result<void> {
     for (const auto& plugin : chain.plugins)
-      if (const auto& act = plugin.*which)
+      if (const auto& act = plugin.*which;
+          act && !(plugin.configured && stands_for_a_write(it.request)))
         CHECK_RETURN(act(it));
     return {};
   };
@@ -173,6 +176,9 @@ result<void> mutate(context& c, admission::operation what, json& tree, const jso
   auto a = admission_of(c, what, &tree, old, tx);
   const auto& chain = c.env.admission;
   CHECK_RETURN(run_step(chain, a, &admission_plugin::mutate, chain.around_mutate));
+  a.again = c.adopted; // an added container needs its token and its limits too
+  if (a.again)
+    CHECK_RETURN(run_step(chain, a, &admission_plugin::mutate, chain.around_mutate));
   if (a.default_again)
     fill_in(c, tree);
   return {};
@@ -190,6 +196,8 @@ bool spec_changed(const context& c, const json& tree, const json& old) {
   if (c.of.custom && !c.of.status_separate
       && tree.value("status", json()) != old.value("status", json()))
     return true; // one part of many
+  if (schema::conversion_of(c.of))
+    return spec_differs(tree, old);
   return speaks_stored(c) ? spec_differs(tree, old)
                           : spec_differs(as_stored(c, tree), as_stored(c, old));
 }

@@ -1,9 +1,9 @@
 #include "actors/api/pipeline/context.hpp"
 
 #include "actors/api/pipeline/answer.hpp"
+#include "actors/api/pipeline/conversion.hpp"
 #include "actors/api/pipeline/definitions.hpp"
 #include "config/codec/json.hpp"
-#include "config/versions/versions.hpp"
 
 namespace troupe::pipeline {
 
@@ -68,7 +68,7 @@ result<found> read_record(const context& c, store::record_ptr record) {
                      "reading " + std::string{record->key} + ": the stored bytes are no object"};
   if (is_outdated(c, *record))
     bring_up_to_date(c.of, tree);
-  versions::convert(tree, c.of);
+  convert(c, tree, c.of);
   return found{std::move(record), std::move(tree), owners};
 }
 
@@ -83,7 +83,7 @@ bool speaks_stored(const context& c) { return &c.of == &c.stored; }
 
 json as_stored(const context& c, const json& tree) {
   auto out = tree;
-  versions::convert(out, c.stored);
+  convert(c, out, c.stored);
   if (c.of.custom)
     bring_up_to_date(c.of, out);
   return out;

@@ -113,6 +113,14 @@ result<step> create_from(context& c, json tree, std::optional<apply::managers> o
   fill_in(c, tree);
   w.owners = owners ? apply::to_text(*owners) : record_change(c, sent, {}, nullptr, tree);
   CHECK_RETURN(mutate(c, admission::operation::create, tree, nullptr, w.what));
+  if (c.adopted) { // it may have another name now
+    OR_RETURN(name, choose_name(c, tree));
+    c.object_name = name;
+    key = w.what.when.front().key = w.what.then.front().key = c.key_in(c.request.ns, name);
+    if (is_signing_request(c.of))
+      stamp_requester(c, tree);
+    note_gates(c, tree);
+  }
   CHECK_RETURN(validate(c, tree, nullptr));
   if (!version.empty() && version != "0" && !c.request.options.dry_run)
     return bad_request("resourceVersion should not be set on objects to be created");

@@ -3,6 +3,7 @@
 #include "actors/api/pipeline/change.hpp"
 #include "actors/api/pipeline/kinds.hpp"
 #include "actors/api/rules/checks.hpp"
+#include "config/schema/conversion.hpp"
 #include "config/schema/walk.hpp"
 
 #include <algorithm>
@@ -60,7 +61,12 @@ bool is_outdated(const context& c, const store::record& record) {
 }
 
 void bring_up_to_date(const schema::resource& of, json& tree) {
-  const auto& stored = *of.custom->stored;
+  const auto* own = of.custom->stored;
+  if (const auto* by = schema::conversion_of(of)) // its versions differ: each has its own schema
+    for (const auto* version : by->versions)
+      if (rules::member(tree, "apiVersion") == version->api_version())
+        own = version;
+  const auto& stored = *own;
   schema::prune(*stored.of, tree);
   schema::normalize(*stored.of, tree);
   schema::apply_defaults(*stored.of, tree);

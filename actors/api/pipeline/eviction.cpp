@@ -4,6 +4,7 @@
 #include "actors/api/pipeline/answer.hpp"
 #include "actors/api/pipeline/body.hpp"
 #include "actors/api/pipeline/change.hpp"
+#include "actors/api/pipeline/configured.hpp"
 #include "actors/api/pipeline/remove.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "config/api/peek.hpp"
@@ -159,6 +160,9 @@ result<api::options> options_in(context& c) {
     return bad_request("the object provided is unrecognized (must be of type Eviction)");
   if (text_of(member(tree, "metadata"), "name") != c.request.name)
     return bad_request("name in URL does not match name in Eviction object");
+  tree["apiVersion"] = "policy/v1";
+  tree["kind"] = "Eviction";
+  CHECK_RETURN(admit_sent(c, admission::operation::create, &tree, nullptr));
   auto inner = c.request;
   const auto& options = member(tree, "deleteOptions");
   inner.body = options.is_object() ? options.dump() : std::string{};

@@ -2,6 +2,7 @@
 #include "actors/api/pipeline/list.hpp"
 
 #include "actors/api/pipeline/answer.hpp"
+#include "actors/api/pipeline/conversion.hpp"
 #include "actors/api/pipeline/definitions.hpp"
 #include "config/api/list_options.hpp"
 #include "config/api/peek.hpp"
@@ -173,7 +174,10 @@ result<step> get_object(context& c) {
   if (!record)
     return not_found(c, c.request.name);
   form shown{c.env.catalog, &c.of, c.of.of, c.request.answer, c.env.now};
-  auto body = in_version(store::shared_value(record), version_for(shown), is_outdated(c, *record));
+  auto body = store::shared_value(record);
+  if (api::field_selector none; after_webhook(c, none))
+    CHECK_RETURN(convert_bodies(*c.env.calls, {&body}, c.of));
+  body = in_version(body, version_for(shown), is_outdated(c, *record));
   return step{finished{answer_object(shown, *body, record->modified, 200)}};
 }
 
@@ -191,7 +195,8 @@ result<step> list_objects(context& c) {
   }
   auto prefix = c.prefix();
   form shown{c.env.catalog, &c.of, c.of.of, c.request.answer, c.env.now};
-  const auto& version = version_for(shown);
+  auto everything = chosen.everything();
+  auto later = after_webhook(c, chosen.fields);
   std::vector<list_entry> entries;
   list_head head{.version = fresh.what == freshness::kind::exact ? fresh.at : c.view.at()};
   auto collect = [&](const store::record_ptr& record) {
@@ -200,16 +205,16 @@ result<step> list_objects(context& c) {
       head.next = "more";
       return false;
     }
-    entries.push_back({in_version(store::shared_value(record), version, is_outdated(c, *record)),
-                       record->modified});
+    entries.push_back({store::shared_value(record), record->modified});
     return true;
   };
   visit_selected(c, chosen, prefix, collect, token.start.empty() ? "" : prefix + token.start);
+  CHECK_RETURN(show_entries(c, version_for(shown), later, entries));
   if (!head.next.empty()) {
     token.at = head.version;
     token.seen += entries.size();
     head.next = to_text(token);
-    if (auto all = c.view.count(prefix); chosen.everything() && all > token.seen)
+    if (auto all = c.view.count(prefix); everything && all > token.seen)
       head.remaining = all - token.seen;
   }
   return step{finished{answer_list(shown, std::move(entries), head)}};

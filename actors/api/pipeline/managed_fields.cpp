@@ -1,6 +1,6 @@
 #include "actors/api/pipeline/managed_fields.hpp"
 
-#include "config/versions/versions.hpp"
+#include "actors/api/pipeline/conversion.hpp"
 
 namespace troupe::pipeline {
 namespace {
@@ -64,7 +64,7 @@ const schema::type* kind_versions::find(std::string_view api_version) const {
 json kind_versions::convert(const json& tree, std::string_view api_version) const {
   auto out = tree;
   if (const auto* to = resource(api_version))
-    troupe::versions::convert(out, *to); // not apply::versions
+    pipeline::convert(c_, out, *to);
   return out;
 }
 

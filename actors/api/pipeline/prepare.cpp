@@ -1,5 +1,6 @@
 // The entry: finds the resource, checks that it may be asked so, and hands over to the verb.
 #include "actors/api/pipeline/answer.hpp"
+#include "actors/api/pipeline/calls.hpp"
 #include "actors/api/pipeline/context.hpp"
 #include "actors/api/pipeline/kinds.hpp"
 #include "actors/api/pipeline/list.hpp"
@@ -165,6 +166,10 @@ result<step> run(const api::request& r, const store::view& view, const environme
     }
     auto answer = refused(out.error(), about, *of);
     answer.expected = c.expected;
+    if (c.refusal) {
+      answer.response = std::move(*c.refusal);
+      answer.response.warnings = c.warnings;
+    }
     return step{std::move(answer)};
   }
   if (c.warnings.empty())
@@ -177,6 +182,13 @@ result<step> run(const api::request& r, const store::view& view, const environme
 } // namespace
 
 step prepare(const api::request& r, const store::view& view, const environment& env) {
+  if (!env.calls) {
+    outcalls none;
+    auto with_calls = env;
+    with_calls.calls = &none;
+    return prepare(r, view, with_calls);
+  }
+  env.calls->begin_run();
   auto out = [&]() -> result<step> {
     try {
       return run(r, view, env);
@@ -186,6 +198,10 @@ step prepare(const api::request& r, const store::view& view, const environment& 
                      .message = std::string{"preparing the request: "} + e.what()};
     }
   }();
+  if (env.calls->waits())
+    return need_calls{};
+  if (const auto& why = env.calls->failed())
+    out = *why;
   if (out)
     return std::move(*out);
   return finished{api::status_of(out.error(), r), writes(r.verb)};

@@ -1,5 +1,6 @@
 #include "actors/api/pipeline/proxied.hpp"
 
+#include "actors/api/pipeline/configured.hpp"
 #include "actors/api/rules/checks.hpp"
 
 #include <algorithm>
@@ -49,20 +50,6 @@ result<json> read_object(const context& c, std::string_view plural, const std::s
     return failure{.reason = reason::not_found,
                    .message = std::string{plural} + " \"" + name + "\" not found"};
   return read_tree(record->value);
-}
-
-/// As Kubernetes has it: nobody is sent to a node's own loopback or link, whatever a status says.
-bool may_be_reached(const std::string& address) {
-  in_addr four{};
-  if (inet_pton(AF_INET, address.c_str(), &four) == 1) {
-    auto bits = ntohl(four.s_addr);
-    return bits >> 24 != 127 && bits >> 16 != 0xa9fe && bits >> 8 != 0xe00000 && bits != 0;
-  }
-  in6_addr six{};
-  return inet_pton(AF_INET6, address.c_str(), &six) == 1 && !IN6_IS_ADDR_LOOPBACK(&six)
-         && !IN6_IS_ADDR_LINKLOCAL(&six) && !IN6_IS_ADDR_MC_LINKLOCAL(&six)
-         && !IN6_IS_ADDR_MC_NODELOCAL(&six) && !IN6_IS_ADDR_UNSPECIFIED(&six)
-         && !IN6_IS_ADDR_V4MAPPED(&six);
 }
 
 /// The first port that the pod names is the usual one.
@@ -126,6 +113,19 @@ result<location> node_at(const context& c, const proxied_name& asked) {
 
 } // namespace
 
+bool may_be_reached(const std::string& address) {
+  in_addr four{};
+  if (inet_pton(AF_INET, address.c_str(), &four) == 1) {
+    auto bits = ntohl(four.s_addr);
+    return bits >> 24 != 127 && bits >> 16 != 0xa9fe && bits >> 8 != 0xe00000 && bits != 0;
+  }
+  in6_addr six{};
+  return inet_pton(AF_INET6, address.c_str(), &six) == 1 && !IN6_IS_ADDR_LOOPBACK(&six)
+         && !IN6_IS_ADDR_LINKLOCAL(&six) && !IN6_IS_ADDR_MC_LINKLOCAL(&six)
+         && !IN6_IS_ADDR_MC_NODELOCAL(&six) && !IN6_IS_ADDR_UNSPECIFIED(&six)
+         && !IN6_IS_ADDR_V4MAPPED(&six);
+}
+
 std::optional<proxied_name> parse_proxied_name(std::string_view text) {
   std::vector<std::string> parts(1);
   for (char c : text)
@@ -154,6 +154,7 @@ result<step> locate_proxied(context& c) {
   if (!asked)
     return bad_request("invalid " + std::string{c.of.singular} + " request \"" + c.request.name
                        + "\"");
+  CHECK_RETURN(admit_connect(c));
   auto at = c.of.plural == "pods"       ? pod_at(c, *asked)
             : c.of.plural == "services" ? service_at(c, *asked)
                                         : node_at(c, *asked);

@@ -22,4 +22,7 @@ std::optional<proxied_name> parse_proxied_name(std::string_view text);
 /// what that one is to speak to; without `to` it is the kubelet itself.
 result<step> locate_proxied(context& c);
 
+/// As Kubernetes has it: nobody is sent to a node's own loopback or link, whatever a status says.
+bool may_be_reached(const std::string& address);
+
 } // namespace troupe::pipeline

@@ -4,6 +4,8 @@
 #include "actors/api/pipeline/answer.hpp"
 #include "actors/api/pipeline/body.hpp"
 #include "actors/api/pipeline/change.hpp"
+#include "actors/api/pipeline/configured.hpp"
+#include "actors/api/pipeline/conversion.hpp"
 #include "actors/api/pipeline/definitions.hpp"
 #include "actors/api/pipeline/list.hpp"
 #include "actors/api/pipeline/update.hpp"
@@ -146,6 +148,8 @@ result<removal> plan_removal(context& c, const found& old, const api::options& o
   CHECK_RETURN(check_preconditions(c, old, o, name));
   std::string key{old.record->key};
   tx.when.push_back(store::unchanged(*old.record));
+  if (!stands_for_a_write(c.request))
+    CHECK_RETURN(mutate_sent(c, admission::operation::remove, nullptr, &old.tree));
   CHECK_RETURN(validate_admission(c, admission::operation::remove, nullptr, &old.tree, tx));
   auto going = tree["metadata"].contains("deletionTimestamp");
   auto grace = grace_of(c, tree, o);
@@ -227,16 +231,17 @@ api::request removal_of(const api::request& all, std::string name) {
 result<step> remove_collection(context& c) {
   OR_RETURN(auto options, delete_options(c));
   OR_RETURN(auto chosen, selection_of(c));
+  auto later = after_webhook(c, chosen.fields);
   form f{c.env.catalog, &c.of, c.of.of, c.request.answer, c.env.now};
   std::vector<list_entry> entries;
   several all{.each = {}, .fine = is_removed, .done = {}};
   visit_selected(c, chosen, c.prefix(), [&](const store::record_ptr& record) {
-    all.each.push_back(removal_of(c.request, api::peek_text(record->value, {"metadata", "name"})));
-    entries.push_back(
-      {in_version(store::shared_value(record), version_for(f), is_outdated(c, *record)),
-       record->modified});
-    return options.limit == 0 || all.each.size() < options.limit;
+    entries.push_back({store::shared_value(record), record->modified});
+    return options.limit == 0 || entries.size() < options.limit;
   });
+  CHECK_RETURN(show_entries(c, version_for(f), later, entries));
+  for (const auto& e : entries)
+    all.each.push_back(removal_of(c.request, api::peek_text(*e.body, {"metadata", "name"})));
   all.done =
     answer_list(f, std::move(entries), {.version = c.view.at(), .next = {}, .remaining = {}});
   if (all.each.empty())

@@ -3,6 +3,7 @@
 #include "actors/api/pipeline/apply.hpp"
 #include "actors/api/pipeline/body.hpp"
 #include "actors/api/pipeline/change.hpp"
+#include "actors/api/pipeline/configured.hpp"
 #include "actors/api/pipeline/update.hpp"
 #include "actors/api/rules/rules.hpp"
 #include "config/api/selector.hpp"
@@ -154,6 +155,14 @@ result<step> apply_scale(context& c, const schema::resource& kind, const form& s
   OR_RETURN(auto made, apply_to(c, old, config));
   if (!config.contains("spec")) // given up, not set to nothing
     made.tree["spec"] = old.tree.value("spec", json::object());
+  const auto current = scale_of(c, old.tree);
+  const auto merged = scale_of(c, made.tree);
+  auto wanted = merged;
+  CHECK_RETURN(admit_sent(c, admission::operation::update, &wanted, &current));
+  if (wanted != merged) {
+    OR_RETURN(auto replicas, replicas_in(kind, wanted, c.request.name));
+    set_path(made.tree, replicas_path(c), replicas);
+  }
   auto shown_tree = made.tree;
   c.sub = nullptr; // from here on it is a change of the workload's spec
   OR_RETURN(
@@ -189,6 +198,7 @@ result<step> scale_object(context& c) {
   if (!version.empty() && version != "0" && version != to_string(old.version()))
     return conflict(c, c.request.name);
   CHECK_RETURN(check_uid(c, wanted, old.tree));
+  CHECK_RETURN(admit_sent(c, admission::operation::update, &wanted, &current));
   OR_RETURN(auto replicas, replicas_in(kind, wanted, c.request.name));
   auto tree = old.tree;
   set_path(tree, replicas_path(c), replicas);

@@ -47,15 +47,12 @@ constexpr std::array<kind_name, 15> versioned{
 struct missing {
   text group, plural, why;
 };
-constexpr std::array<missing, 20> without_effect{{
+constexpr auto without_effect = std::to_array<missing>({
   {registration, "initializerconfigurations", "no initializer is asked"},
   {registration, "mutatingadmissionpolicies", "the policy is not enforced"},
   {registration, "mutatingadmissionpolicybindings", "the policy is not enforced"},
-  {registration, "mutatingwebhookconfigurations", "the webhooks are not called"},
   {registration, "validatingadmissionpolicies", "the policy is not enforced"},
   {registration, "validatingadmissionpolicybindings", "the policy is not enforced"},
-  {registration, "validatingwebhookconfigurations", "the webhooks are not called"},
-  {"apiregistration.k8s.io", "apiservices", "the API is not served"},
   {"", "persistentvolumeclaims", "no controller binds it to a volume"},
   {"", "persistentvolumes", "no controller binds it to a claim"},
   {"apps", "daemonsets", "no controller makes its pods"},
@@ -68,7 +65,7 @@ constexpr std::array<missing, 20> without_effect{{
   {"networking.k8s.io", "servicecidrs", "addresses are those of serviceClusterIPRange"},
   {"resource.k8s.io", "resourceclaims", "no devices are allocated"},
   {"storagemigration.k8s.io", "storageversionmigrations", "nothing is migrated"},
-}};
+});
 
 template <class Table> auto find(const Table& in, const schema::resource& of) {
   return std::find_if(in.begin(), in.end(), [&](const auto& row) {

@@ -3,6 +3,7 @@
 
 #include "actors/api/pipeline/body.hpp"
 #include "actors/api/pipeline/change.hpp"
+#include "actors/api/pipeline/configured.hpp"
 #include "actors/api/pipeline/virtual_kinds.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "actors/api/rules/rules.hpp"
@@ -151,6 +152,7 @@ result<step> request_token(context& c) {
   OR_RETURN(auto tree, decode_body(c, kind));
   CHECK_RETURN(match_path(c, tree));
   OR_RETURN(auto account, fetch(c, c.request.ns, c.request.name));
+  CHECK_RETURN(mutate_sent(c, admission::operation::create, &tree, nullptr));
   auto& spec = tree["spec"];
   if (!spec.is_object())
     spec = json::object();

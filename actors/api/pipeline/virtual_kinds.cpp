@@ -1,6 +1,7 @@
 #include "actors/api/pipeline/virtual_kinds.hpp"
 
 #include "actors/api/pipeline/answer.hpp"
+#include "actors/api/pipeline/configured.hpp"
 
 #include <algorithm>
 #include <array>
@@ -23,6 +24,7 @@ constexpr auto create = api::verb::create;
 /// By POST one connects, which writes nothing; still it is not decided by an old view.
 result<step> connect_object(context& c) {
   OR_RETURN(auto out, get_object(c));
+  CHECK_RETURN(admit_connect(c));
   if (auto* done = std::get_if<finished>(&out))
     done->from_view = true;
   return out;

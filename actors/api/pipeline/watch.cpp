@@ -1,6 +1,7 @@
 #include "actors/api/pipeline/watch.hpp"
 
 #include "actors/api/pipeline/answer.hpp"
+#include "actors/api/pipeline/conversion.hpp"
 #include "actors/api/pipeline/definitions.hpp"
 #include "actors/api/pipeline/list.hpp"
 #include "config/codec/protobuf.hpp"
@@ -167,6 +168,7 @@ result<step> plan_watch(context& c) {
                   .bookmarks = o.bookmarks,
                   .timeout = o.timeout,
                   .answer = c.request.answer};
+  plan.converted = after_webhook(c, plan.fields);
   const auto* name = plan.fields.required("metadata.name");
   auto single = c.request.name.empty() ? (name ? *name : std::string{}) : c.request.name;
   if (!single.empty() && (!c.of.namespaced || !c.request.ns.empty())) {

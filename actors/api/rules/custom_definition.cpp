@@ -4,6 +4,7 @@
 #include "actors/api/rules/kinds.hpp"
 #include "actors/api/rules/names.hpp"
 #include "actors/api/rules/structural.hpp"
+#include "actors/api/rules/webhooks.hpp"
 #include "config/schema/definition.hpp"
 
 #include <algorithm>
@@ -253,10 +254,12 @@ void check_versions(const json& spec, const field_path& spec_at, field_errors& o
 void check_conversion(const json& spec, const field_path& at, field_errors& out) {
   const auto& conversion = member(spec, "conversion");
   auto strategy = text_of(conversion, "strategy");
-  if (strategy == "Webhook")
-    return out.forbidden(at / "strategy",
-                         "conversion webhooks are not called by this server: versions of a kind "
-                         "must differ in their apiVersion only (strategy None)");
+  if (strategy == "Webhook") {
+    const auto& hook = member(conversion, "webhook");
+    check_client_config(member(hook, "clientConfig"), at / "webhook" / "clientConfig", out);
+    return check_review_versions(member(hook, "conversionReviewVersions"),
+                                 at / "webhook" / "conversionReviewVersions", out);
+  }
   if (!strategy.empty() && strategy != "None")
     out.not_supported(at / "strategy", strategy, strategies);
   if (member(conversion, "webhook").is_object())

@@ -4,6 +4,7 @@
 #include "actors/api/rules/defaults.hpp"
 #include "actors/api/rules/kinds.hpp"
 #include "actors/api/rules/names.hpp"
+#include "actors/api/rules/webhooks.hpp"
 
 #include <algorithm>
 #include <array>
@@ -22,7 +23,7 @@ struct kind_rules {
 
 constexpr std::string_view rbac = "rbac.authorization.k8s.io";
 
-constexpr std::array<kind_rules, 42> table{{
+constexpr auto table = std::to_array<kind_rules>({
   {"", "configmaps", check_config_map},
   {"", "endpoints"},
   {"", "events", check_event},
@@ -37,8 +38,12 @@ constexpr std::array<kind_rules, 42> table{{
   {"", "limitranges", check_limit_range, default_limit_range},
   {"", "secrets", check_secret, default_secret},
   {"", "services", check_service, default_service, dns_1035_label},
+  {"admissionregistration.k8s.io", "initializerconfigurations", check_initializer_configuration},
+  {"admissionregistration.k8s.io", "mutatingwebhookconfigurations", check_webhook_configuration},
+  {"admissionregistration.k8s.io", "validatingwebhookconfigurations", check_webhook_configuration},
   {"apiextensions.k8s.io", "customresourcedefinitions", check_custom_definition,
    default_custom_definition},
+  {"apiregistration.k8s.io", "apiservices", check_api_service},
   {"apps", "controllerrevisions"},
   {"apps", "daemonsets", check_daemon_set, default_daemon_set},
   {"apps", "deployments", check_deployment, default_deployment},
@@ -67,7 +72,8 @@ constexpr std::array<kind_rules, 42> table{{
   {"scheduling.k8s.io", "priorityclasses", check_priority_class},
   {"storage.k8s.io", "storageclasses", check_storage_class},
   {"storage.k8s.io", "volumeattachments"},
-}};
+  {"storagemigration.k8s.io", "storageversionmigrations", check_storage_migration},
+});
 
 const kind_rules& rules_of(const schema::resource& of) {
   static constexpr kind_rules plain{};

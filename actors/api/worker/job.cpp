@@ -1,8 +1,10 @@
 #include "actors/api/worker/job.hpp"
 
+#include "actors/api/aggregation/forward.hpp"
 #include "actors/api/worker/access.hpp"
 #include "actors/api/worker/core.hpp"
 #include "actors/api/worker/fair.hpp"
+#include "actors/api/worker/outside.hpp"
 #include "actors/api/worker/state.hpp"
 #include "actors/kernel/trace/asker.hpp"
 
@@ -21,6 +23,12 @@ struct judgement {
   duration took{}; // to recognize who asks
 };
 
+/// What makes the pipeline ask its webhooks the same again (docs/adr/0023).
+struct first_run {
+  instant now;
+  random_source random;
+};
+
 struct job {
   request_core core;
   std::function<void(settled)> then;
@@ -32,6 +40,8 @@ struct job {
   std::function<void()> go{};    // gives the place back; null: it never had one
   std::function<void()> leave{}; // gives the turn at a contended key to the next; null: has none
   bool part = false;             // of a request that was allowed and has a place
+  pipeline::outcalls calls{};
+  std::optional<first_run> first{}; // nothing: it has called nobody
 };
 using job_ptr = std::shared_ptr<job>;
 
@@ -236,7 +246,22 @@ api::response document(const dependencies& with, const api::request& r, const st
     return {.code = 204};
   if (auto identity = identity_document(with.tokens, r.path))
     return std::move(*identity);
-  return with.pages->get(r, with.kinds->all(view));
+  auto own = with.pages->get(r, with.kinds->all(view));
+  return with.aggregated ? with.aggregated->complete(r, std::move(own)) : own;
+}
+
+/// Who waits for another server keeps nobody else waiting.
+void step_aside(pointer self, const job_ptr& j) {
+  leave(self, j->at);
+  if (auto pass_turn = std::exchange(j->leave, nullptr))
+    pass_turn();
+}
+
+at_once perform(pointer self, const job_ptr& j, order::call_out o) {
+  step_aside(self, j);
+  make_calls(self, j->calls.take_open(), j->core.view(), o.until,
+             [self, j] { tell(self, j, event::called{}); });
+  return std::nullopt;
 }
 
 at_once perform(pointer, const job_ptr&, order::call_out) { return event::called{}; }
@@ -245,12 +270,20 @@ at_once perform(pointer self, const job_ptr& j, order::prepare) {
   auto& s = self->state;
   const auto& r = j->core.request();
   const auto& view = *j->core.view();
+  if (r.accept == aggregation::only_judged)
+    return event::prepared{pipeline::finished{{.code = 204}}};
+  if (auto whom = served_elsewhere(s.with, r)) {
+    step_aside(self, j);
+    ask_elsewhere(self, whom, r, left(self, j), [j](api::response a) { settle(j, std::move(a)); });
+    return std::nullopt;
+  }
   if (r.verb == api::verb::document)
     return event::prepared{pipeline::finished{document(s.with, r, view)}};
   auto kinds = s.with.kinds->of(view, r.group, r.version, r.resource);
+  auto run = j->first.value_or(first_run{self->now(), s.random});
   pipeline::environment env{.catalog = std::move(kinds.catalog),
-                            .now = self->now(),
-                            .random = s.random,
+                            .now = run.now,
+                            .random = j->first ? run.random : s.random,
                             .set = s.with.set,
                             .admission = s.admission,
                             .server = self->process().name(),
@@ -259,8 +292,14 @@ at_once perform(pointer self, const job_ptr& j, order::prepare) {
                             .policy = s.roles,
                             .tokens = s.with.tokens,
                             .issuer = issuer_of(s.with),
-                            .keys_newest = j->core.has_newest_keys()};
-  return event::prepared{pipeline::prepare(r, view, env)};
+                            .keys_newest = j->core.has_newest_keys(),
+                            .calls = &j->calls};
+  auto step = pipeline::prepare(r, view, env);
+  if (j->calls.waits() && !j->first) {
+    j->first = run;
+    s.random = random_source{s.seeds()}; // the numbers that would follow are this request's
+  }
+  return event::prepared{std::move(step)};
 }
 
 at_once perform(pointer self, const job_ptr& j, order::propose) {

@@ -1,5 +1,6 @@
 #include "actors/api/worker/streams.hpp"
 
+#include "actors/api/worker/outside.hpp"
 #include "actors/api/worker/state.hpp"
 
 #include <algorithm>
@@ -55,7 +56,27 @@ void serve(stream& st, bool heartbeat) {
     st.ready.pop_front();
   }
   out.ended = st.ended && st.ready.empty();
+  if (st.convert && !out.list.empty())
+    return st.convert(st, std::move(out));
   st.asked.answer(std::move(out));
+}
+
+/// A watch whose events cannot be converted ends with the reason.
+void serve_converted(pointer self, stream& st, client::events news) {
+  std::vector<pipeline::stored_event> all;
+  for (auto& e : news.list) {
+    auto modified = e.what == api::event::kind::modified;
+    auto before = st.before.extract(modified ? e.of->meta.version : revision{});
+    all.push_back({std::move(e), before ? before.mapped() : nullptr});
+  }
+  convert_events(self, st.plan, std::move(all),
+                 [self, id = st.id, ended = news.ended,
+                  to = std::exchange(st.asked, {})](result<std::vector<api::event>> made) mutable {
+                   if (made)
+                     return to.answer(client::events{std::move(*made), ended});
+                   to.answer(client::events{{{api::event::kind::error, {}, made.error()}}, true});
+                   close_stream(self, id);
+                 });
 }
 
 // -- feeds --------------------------------------------------------------------------------------
@@ -123,8 +144,11 @@ bool time_is_up(pointer self, const stream& st) { return st.until && self->now()
 /// and it is time for one, and with the end of the watch's time: the client goes on from there.
 void read(pointer self, stream& st) {
   auto whole = st.of->news.read(st.place, [&st](const pipeline::seen_change& c) {
-    if (auto e = pipeline::event_of(c, st.plan))
+    if (auto e = pipeline::event_of(c, st.plan)) {
+      if (st.convert && e->what == api::event::kind::modified && !st.plan.converted->everything())
+        st.before[e->of->meta.version] = c.before;
       st.ready.push_back(std::move(*e));
+    }
     return st.ready.size() < max_batch;
   });
   auto last = time_is_up(self, st);
@@ -228,6 +252,8 @@ void open_stream(pointer self, opened what, kernel::promise<client::watch_opened
   st->id = s.random();
   st->plan = std::move(what.plan);
   drop_known_name(st->plan);
+  if (st->plan.converted)
+    st->convert = [self](stream& s, client::events e) { serve_converted(self, s, std::move(e)); };
   st->place.at.after = st->bookmarked = st->plan.start;
   st->last_asked = st->last_bookmark = self->now();
   if (st->plan.timeout > duration{})
@@ -283,7 +309,8 @@ void end_of_gone_kinds(pointer self, const schema::catalog& now) {
     if (st->ended || !of || !of->custom)
       continue;
     const auto* still = now.find(of->group, of->version, of->plural);
-    if (still && still->custom && still->custom->uid == of->custom->uid)
+    if (still && still->custom && still->custom->uid == of->custom->uid
+        && (still == of || !(schema::conversion_of(*still) || schema::conversion_of(*of))))
       continue;
     st->ended = true;
     serve(*st, false);

@@ -37,10 +37,16 @@ result<backend_request> parse_backend_request(std::string_view target) {
   auto [end, error] = std::from_chars(port.data(), port.data() + port.size(), out.to.port);
   auto number = error == std::errc{} && end == port.data() + port.size() && out.to.port != 0;
   if (!whole || !number || out.to.address.empty()
-      || (out.to.scheme != "http" && out.to.scheme != "https"))
+      || (out.to.scheme != "http" && out.to.scheme != "https" && out.to.scheme != "tcp"))
     return wrong;
   out.target = (target.starts_with('/') ? "" : "/") + std::string{target};
   return out;
+}
+
+const std::shared_ptr<io::threads>& backend_clients::threads() {
+  if (!threads_)
+    threads_ = std::make_shared<io::threads>(1);
+  return threads_;
 }
 
 result<std::shared_ptr<http::client>> backend_clients::to(const backend& at, duration now) {
@@ -62,10 +68,8 @@ result<std::shared_ptr<http::client>> backend_clients::to(const backend& at, dur
     }
     tls = std::move(*made);
   }
-  if (!threads_)
-    threads_ = std::make_shared<io::threads>(1);
   found.by = std::make_shared<http::client>(
-    http::client_settings{.host = at.address, .port = at.port}, std::move(tls), threads_);
+    http::client_settings{.host = at.address, .port = at.port}, std::move(tls), threads());
   return found.by;
 }
 

@@ -13,7 +13,7 @@
 namespace troupe::kubelet {
 
 struct backend {
-  std::string scheme; // http or https
+  std::string scheme; // http, https, or tcp for a tunnel
   std::string address;
   std::uint16_t port = 0;
   auto operator<=>(const backend&) const = default;
@@ -32,6 +32,8 @@ class backend_clients {
 public:
   /// Whose certificate is not looked at: it names no address.
   result<std::shared_ptr<http::client>> to(const backend& at, duration now);
+  /// Where their connections and tunnels live.
+  const std::shared_ptr<io::threads>& threads();
   std::size_t size() const { return known_.size(); }
 
   static constexpr std::size_t many = 64;

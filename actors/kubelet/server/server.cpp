@@ -3,6 +3,7 @@
 #include "actors/api/http/handover.hpp"
 #include "actors/api/http/mapping.hpp"
 #include "actors/api/http/pass_on.hpp"
+#include "actors/api/http/splice.hpp"
 #include "actors/kernel/actor.hpp"
 #include "actors/kubelet/pod/plan.hpp"
 #include "actors/kubelet/pod/view.hpp"
@@ -328,6 +329,8 @@ void serve_stream(pointer self, const asked& m, const http::target& target) {
 }
 
 void pass_on(pointer self, const asked& m, const backend_request& wanted) {
+  if (const auto& at = wanted.to; at.scheme == "tcp")
+    return http::serve_tunnel(*self->state.backends.threads(), at.address, at.port, m.to);
   auto client = self->state.backends.to(wanted.to, self->monotonic());
   if (!client)
     return m.to.answer(http::failure_response(client.error()));

@@ -1,9 +1,11 @@
 #include "actors/main/master/master.hpp"
 
 #include "actors/api/admission/chain.hpp"
+#include "actors/api/aggregation/directory.hpp"
 #include "actors/api/front/front.hpp"
 #include "actors/api/front/webhook.hpp"
 #include "actors/api/http/mapping.hpp"
+#include "actors/api/outbound/clients.hpp"
 #include "actors/api/worker/timed_admission.hpp"
 #include "actors/main/join/door.hpp"
 #include "actors/main/master/backups.hpp"
@@ -133,6 +135,13 @@ private:
     std::make_shared<pipeline::served_kinds>(catalog_);
   std::shared_ptr<leadership_note> leadership_ = std::make_shared<leadership_note>();
   kubelet_clients kubelets_{secrets_.own.peer, peer_, ca_of(secrets_)};
+  std::shared_ptr<outbound::clients> clients_ =
+    std::make_shared<outbound::clients>(outbound::credentials{
+      .to_kubelets = [all = certificates_] { return all->get().at("peer"); },
+      .front_proxy = [all = certificates_] { return all->get().at("front-proxy-client"); },
+      .cluster_ca = ca_of(secrets_),
+      .machine_authorities = [] { return read_ca_bundle({}); }});
+  std::shared_ptr<aggregation::directory> aggregated_ = std::make_shared<aggregation::directory>();
   std::shared_ptr<fairness::board> flows_ = std::make_shared<fairness::board>();
   std::shared_ptr<meters::access> meters_ = std::make_shared<meters::access>();
   front::observers_ptr observers_ = std::make_shared<front::observers>();
@@ -258,6 +267,7 @@ kernel::child master::keeper() {
 
 /// New connections get it; those that stand keep theirs.
 void master::use(const std::string& name, const pki::credential& now) {
+  clients_->renew();
   if (name == "apiserver") {
     auto tls = serving(now);
     if (!tls)
@@ -306,7 +316,9 @@ kernel::child master::front() {
                 .groups = with_.proxy_groups,
                 .extra = with_.proxy_extra},
     .kubelet = [this](const std::string& address,
-                      std::uint16_t port) { return kubelets_.of(address, port); }};
+                      std::uint16_t port) { return kubelets_.of(address, port); },
+    .clients = clients_,
+    .aggregated = aggregated_};
   return {.name = "front",
           .spawn = [front](const kernel::place& at) { return front::spawn_front(at, front); },
           .slot = front_.slot()};
@@ -373,7 +385,9 @@ result<kernel::tree> master::tree() {
      .admission = std::make_shared<const pipeline::admission_chain>(std::move(timed)),
      .counts = meters_,
      .flows = flows_,
-     .etcd = etcd_});
+     .etcd = etcd_,
+     .clients = clients_,
+     .aggregated = aggregated_});
 }
 
 result<pki::tls_context> master::serving(const pki::credential& own) const {
@@ -425,6 +439,7 @@ void master::stop_https() {
   if (console_)
     console_->stop(1s);
   https_->stop(1s);
+  clients_->close();
 }
 
 /// Another one leads first, then those who wait here get their answers: a stop in order fails no

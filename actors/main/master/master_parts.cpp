@@ -1,5 +1,6 @@
 #include "actors/main/master/master_parts.hpp"
 
+#include "actors/api/aggregation/aggregator.hpp"
 #include "actors/api/worker/worker.hpp"
 #include "actors/client/types.hpp"
 #include "actors/storage/etcd/replica.hpp"
@@ -168,6 +169,9 @@ kernel::tree api_tree(const master_wires& wires, const master_dependencies& with
   api.admission = with.admission;
   api.flows = with.flows;
   api.counts = with.counts;
+  api.clients = with.clients;
+  api.aggregated = with.aggregated;
+  api.proxies = {set.proxy_names, set.proxy_user, set.proxy_groups, set.proxy_extra};
   api.seats = (set.max_requests + set.max_mutating) / static_cast<std::uint32_t>(api_workers);
   api.elsewhere = {"/metrics", "/troupe/"};
   api.set.service_cidr = set.net.service_cidr;
@@ -193,6 +197,13 @@ kernel::tree api_tree(const master_wires& wires, const master_dependencies& with
       {.name = "worker-" + std::to_string(i),
        .spawn = [api](const kernel::place& at) { return api_worker::spawn_api(at, api); },
        .slot = wires.api[i].slot()});
+  if (with.clients && with.aggregated) {
+    aggregation::aggregator_dependencies d{wires.replica, wires.hub,       wires.api.front(),
+                                           with.clients,  with.aggregated, api.proxies};
+    out.children.push_back(
+      {.name = "aggregator",
+       .spawn = [d](const kernel::place& at) { return aggregation::spawn_aggregator(at, d); }});
+  }
   out.children.insert(out.children.end(), with.edge.begin(), with.edge.end());
   return out;
 }

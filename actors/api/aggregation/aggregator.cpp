@@ -1,0 +1,218 @@
+#include "actors/api/aggregation/aggregator.hpp"
+
+#include "actors/api/aggregation/condition.hpp"
+#include "actors/api/aggregation/merge.hpp"
+#include "actors/api/pipeline/context.hpp"
+#include "actors/api/rules/checks.hpp"
+#include "actors/kernel/actor.hpp"
+
+namespace troupe::aggregation {
+namespace {
+
+constexpr duration look_every = 1s;   // at endpoints, and at servers that did not answer
+constexpr duration probe_every = 10s; // servers that did
+constexpr duration probe_within = 5s;
+constexpr duration again_after = 200ms;
+
+/// One endpoint, and how it answered last.
+struct endpoint {
+  outbound::route at;
+  std::optional<result<std::string>> resources{}; // nothing: it has not yet
+  std::optional<bool> has_openapi{};
+  instant due{}; // of the next probe; max: one is under way
+};
+using endpoint_ptr = std::shared_ptr<endpoint>;
+
+struct service {
+  std::vector<endpoint_ptr> endpoints;
+  group_version_ptr listed; // null: it is local
+};
+
+struct aggregator_state {
+  aggregator_state() = default;
+  aggregator_dependencies with;
+  std::map<std::string, service> all; // by key
+};
+using pointer = kernel::self_ptr<aggregator_actor, aggregator_state>;
+
+std::string services_prefix() {
+  return pipeline::prefix_of("apiregistration.k8s.io", "apiservices");
+}
+
+void look(pointer self);
+
+void get(pointer self, const outbound::route& at, const std::string& target,
+         const http::client::done& then) {
+  const auto& with = self->state.with;
+  auto what = read_for({"system:kube-aggregator", {"system:masters"}, {}}, target, with.proxies);
+  auto back = [me = caf::actor_cast<aggregator_actor>(self), self,
+               then](const result<http::response>& r) {
+    kernel::tell(me, carry_on{[self, then, r] {
+                   then(r);
+                   look(self);
+                 }});
+  };
+  if (!what)
+    return back(what.error());
+  with.clients->send(at, std::move(*what), probe_within, back);
+}
+
+result<std::string> resources_in(const result<http::response>& r) {
+  if (!r)
+    return r.error();
+  if (r->code != 200)
+    return failure{.message = "bad status " + std::to_string(r->code)};
+  return checked_resources(*r->body);
+}
+
+void probe(pointer self, const endpoint_ptr& e, const std::string& path) {
+  e->due = instant::max();
+  get(self, e->at, path, [self, e, path](const result<http::response>& r) {
+    auto found = resources_in(r);
+    e->due = self->now() + (found ? probe_every : look_every);
+    if (found && !e->has_openapi)
+      get(self, e->at, "/openapi/v3" + path, [e](const result<http::response>& described) {
+        if (described || described.error().reason == reason::too_large)
+          e->has_openapi = !described || described->code == 200;
+      });
+    e->resources = std::move(found);
+  });
+}
+
+/// What is known of those that stay is kept.
+void set_endpoints(service& of, std::vector<outbound::route> routes) {
+  auto before = std::exchange(of.endpoints, {});
+  for (auto& at : routes) {
+    at.as_proxy = true;
+    auto known = std::ranges::find_if(before, [&](const auto& e) { return e->at == at; });
+    of.endpoints.push_back(known == before.end() ? std::make_shared<endpoint>(endpoint{at})
+                                                 : *known);
+  }
+}
+
+/// Fills in what the endpoints said. One that answers is enough.
+availability sum_up(const service& of, group_version& into) {
+  availability out{.message = "its server has not answered yet"};
+  for (const auto& e : of.endpoints) {
+    const auto& said = e->resources;
+    if (said && *said) {
+      into.routes.push_back(e->at);
+      into.resources = **said;
+      into.has_openapi = into.has_openapi || e->has_openapi == true;
+      out = {true, "Passed", "all checks passed"};
+    } else if (said && !out.holds) {
+      out = {false, "FailedDiscoveryCheck",
+             "failing or missing response from " + e->at.host + ": " + said->error().message};
+    }
+  }
+  return out;
+}
+
+availability follow_remote(pointer self, service& one, const nlohmann::json& spec,
+                           const store::view& view) {
+  group_version now{.group = rules::text_of(spec, "group"),
+                    .version = rules::text_of(spec, "version"),
+                    .resources = {},
+                    .group_priority = rules::number_of(spec, "groupPriorityMinimum").value_or(0),
+                    .version_priority = rules::number_of(spec, "versionPriority").value_or(0)};
+  auto routes = outbound::locate(spec, view);
+  set_endpoints(one, routes.value_or({}));
+  for (const auto& e : one.endpoints)
+    if (e->due <= self->now())
+      probe(self, e, "/apis/" + now.group + "/" + now.version);
+  auto out = routes ? sum_up(one, now) : without_route(routes.error());
+  now.trouble = out.message;
+  auto facts = [](const group_version& g) {
+    return std::tie(g.resources, g.routes, g.trouble, g.group_priority, g.version_priority,
+                    g.has_openapi);
+  };
+  if (!one.listed || facts(*one.listed) != facts(now))
+    one.listed = std::make_shared<const group_version>(std::move(now));
+  return out;
+}
+
+/// Masters may disagree; the leader's opinion is written. What fails is due again at the next look.
+void write_if_leading(pointer self, const api::request& what) {
+  self->ask(self->state.with.replica, storage::get_leadership{}, client::call_deadline)
+    .then([self, what](const result<storage::leadership>& l) {
+      if (l && l->here)
+        self->ask(self->state.with.api, client::call{what}, client::call_deadline)
+          .then([](const result<client::called>&) {});
+    });
+}
+
+void look_at(pointer self, const store::view& view) {
+  auto before = std::exchange(self->state.all, {});
+  std::vector<group_version_ptr> remote;
+  view.scan({.prefix = services_prefix(), .from = {}, .limit = 0}, [&](const auto& record) {
+    const std::string key{record->key};
+    const auto object = pipeline::read_tree(record->value);
+    auto& one = self->state.all[key];
+    availability now{true, "Local", "Local APIServices are always available"};
+    if (const auto& spec = rules::member(object, "spec"); is_remote(spec)) {
+      one = std::move(before[key]);
+      now = follow_remote(self, one, spec, view);
+      remote.push_back(one.listed);
+    }
+    if (auto write = status_write(*record, now, self->now()))
+      write_if_leading(self, *write);
+    return true;
+  });
+  self->state.with.known->set(std::move(remote));
+}
+
+void look_then(pointer self, const std::function<void()>& then) {
+  const storage::get_view any{.how = storage::get_view::freshness::any, .at = {}};
+  self->ask(self->state.with.replica, any, client::call_deadline)
+    .then([self, then](const result<storage::viewed>& v) {
+      if (v)
+        look_at(self, *v->of);
+      then();
+    });
+}
+
+void look(pointer self) {
+  look_then(self, [] {});
+}
+
+void subscribe(pointer self, duration after);
+
+/// Looks, and waits for a change or for the next look.
+void go_round(pointer self, std::uint64_t subscription) {
+  look_then(self, [self, subscription] {
+    auto wait = self->state.all.empty() ? client::heartbeat : look_every;
+    self
+      ->ask(self->state.with.hub, storage::next_changes{subscription, wait},
+            wait + client::call_deadline)
+      .then([self, subscription](const result<storage::changes>& news) {
+        news ? go_round(self, subscription) : subscribe(self, again_after);
+      });
+  });
+}
+
+void subscribe(pointer self, duration after) {
+  auto ask = [self] {
+    self
+      ->ask(self->state.with.hub, storage::follow{services_prefix(), false, std::nullopt},
+            client::call_deadline)
+      .then([self](const result<storage::followed>& f) {
+        f ? go_round(self, f->subscription) : subscribe(self, again_after);
+      });
+  };
+  self->after(after, carry_on{ask});
+}
+
+} // namespace
+
+aggregator_actor spawn_aggregator(const kernel::place& at, aggregator_dependencies with) {
+  return kernel::spawn<aggregator_actor, aggregator_state>(
+    at,
+    [](pointer self, aggregator_dependencies d) -> aggregator_actor::behavior_type {
+      self->state.with = std::move(d);
+      subscribe(self, 1ms);
+      return {[](const carry_on& m) { m.with(); }};
+    },
+    std::move(with));
+}
+
+} // namespace troupe::aggregation

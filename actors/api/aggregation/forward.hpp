@@ -1,0 +1,25 @@
+// Requests as the server of an APIService gets them: the master is its front proxy.
+#pragma once
+
+#include "actors/api/aggregation/directory.hpp"
+#include "actors/api/http/credentials.hpp"
+
+namespace troupe::aggregation {
+
+/// As `accept` of a request to an API worker: it is judged, and answered 204 if it is allowed. No
+/// header can hold these bytes.
+inline constexpr std::string_view only_judged = "\njudged";
+
+/// Adds the fields that say for whom the master speaks. Fails with bad_request for a user whose
+/// name, groups or extras no header can carry unchanged.
+result<void> speak_for(http::fields& to, const api::user& who, const http::proxy_headers& by);
+/// A GET in JSON for `who`. Fails as speak_for().
+result<http::request> read_for(const api::user& who, std::string target,
+                               const http::proxy_headers& by);
+/// Path and query of a get, a list or a document: `path` if the request has one.
+std::string target_of(const api::request& what);
+
+/// What a client is told when the server cannot be asked.
+failure not_available(const group_version& of, const std::string& why);
+
+} // namespace troupe::aggregation

@@ -1,0 +1,1 @@
+troupe_module(api_matching SOURCES match.cpp request.cpp USES api_pipeline)

@@ -1,0 +1,13 @@
+// A webhook that is down does not stand in the way of its own server.
+#pragma once
+
+#include "actors/api/webhooks/hook.hpp"
+
+namespace troupe::webhooks {
+
+/// Whether the request writes a part of the webhook's server: its Service, the endpoints of that,
+/// a pod that it selects, or a workload that makes such pods. Whoever may write those can answer in
+/// the webhook's place anyway.
+bool repairs(const hook& h, const pipeline::admission& a);
+
+} // namespace troupe::webhooks
