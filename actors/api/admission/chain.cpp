@@ -26,7 +26,7 @@
   plugin(default_ingress_class);                                                                   \
   plugin(deny_service_external_ips);                                                               \
   plugin(pod_topology_labels);                                                                     \
-  place("Initializers", on);                                                                       \
+  plugin(pending_initializers);                                                                    \
   place("MutatingAdmissionPolicy", on);                                                            \
   plugin(mutating_admission_webhook);                                                              \
   place("ValidatingAdmissionPolicy", on);                                                          \

@@ -14,6 +14,8 @@ std::string obstacle(const json& pod, const std::string& name) {
     return "pod " + name + " is being deleted, cannot be assigned to a host";
   if (auto bound = rules::text_of(spec, "nodeName"); !bound.empty())
     return "pod " + name + " is already assigned to node \"" + bound + "\"";
+  if (meta.contains("initializers"))
+    return "pod " + name + " waits for its initializers";
   if (!rules::member(spec, "schedulingGates").empty())
     return "pod " + name + " has non-empty .spec.schedulingGates";
   return {};

@@ -33,8 +33,9 @@ void keep_servers_part(const admission& a, json& changed) {
   auto& meta = changed["metadata"];
   if (!meta.is_object())
     meta = json::object();
-  for (const char* key : {"namespace", "uid", "resourceVersion", "generation", "creationTimestamp",
-                          "deletionTimestamp", "deletionGracePeriodSeconds", "managedFields"})
+  for (const char* key :
+       {"namespace", "uid", "resourceVersion", "generation", "creationTimestamp",
+        "deletionTimestamp", "deletionGracePeriodSeconds", "managedFields", "initializers"})
     put_back(meta, was, key);
   if (!a.request.name.empty())
     put_back(meta, was, "name");

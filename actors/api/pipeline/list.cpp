@@ -111,12 +111,13 @@ bool selects(const selection& s, std::string_view body, const schema::resource& 
 void visit_selected(const context& c, const selection& s, const std::string& prefix,
                     const std::function<bool(const store::record_ptr&)>& visit,
                     const std::string& from) {
+  auto sight = sight_of(c.request);
   auto check = [&](const store::record_ptr& record) {
     if (!s.everything()
         && !selects(s, *in_version(store::shared_value(record), c.of, is_outdated(c, *record)),
                     c.of))
       return true;
-    return visit(record);
+    return veil_of(record->value) > sight || visit(record);
   };
   const auto* name = s.fields.required("metadata.name");
   if (name && from.empty()

@@ -48,7 +48,6 @@ struct missing {
   text group, plural, why;
 };
 constexpr auto without_effect = std::to_array<missing>({
-  {registration, "initializerconfigurations", "no initializer is asked"},
   {registration, "mutatingadmissionpolicies", "the policy is not enforced"},
   {registration, "mutatingadmissionpolicybindings", "the policy is not enforced"},
   {registration, "validatingadmissionpolicies", "the policy is not enforced"},
@@ -64,7 +63,6 @@ constexpr auto without_effect = std::to_array<missing>({
   {"networking.k8s.io", "networkpolicies", "all traffic is let through"},
   {"networking.k8s.io", "servicecidrs", "addresses are those of serviceClusterIPRange"},
   {"resource.k8s.io", "resourceclaims", "no devices are allocated"},
-  {"storagemigration.k8s.io", "storageversionmigrations", "nothing is migrated"},
 });
 
 template <class Table> auto find(const Table& in, const schema::resource& of) {

@@ -85,14 +85,16 @@ result<seen_change> see(const store::change& c) {
   seen_change out{.at = c.at, .key = std::string{c.key()}, .now = {}, .before = {}, .last = c.last};
   OR_RETURN(out.now, read(c.now));
   OR_RETURN(out.before, read(c.before));
+  out.now_under = c.now ? veil_of(c.now->value) : veil::none;
+  out.before_under = c.before ? veil_of(c.before->value) : veil::none;
   return out;
 }
 
 std::optional<api::event> event_of(const seen_change& c, const watch_plan& plan) {
   if (c.at <= plan.start || !plan.wants(c.key))
     return std::nullopt;
-  auto is = c.now && selects(plan, *c.now);
-  auto was = c.before && selects(plan, *c.before);
+  auto is = c.now && c.now_under <= plan.sight && selects(plan, *c.now);
+  auto was = c.before && c.before_under <= plan.sight && selects(plan, *c.before);
   if (is)
     return api::event{.what = was ? kind::modified : kind::added, .of = c.now, .why = {}};
   if (!was)
@@ -111,7 +113,7 @@ bool initial_events(const store::view& view, const watch_plan& plan, std::string
       more = true;
       return false;
     }
-    if (auto o = read(record); o && *o && selects(plan, **o))
+    if (auto o = read(record); o && *o && selects(plan, **o) && veil_of(record->value) <= plan.sight)
       emit({.what = kind::added, .of = std::move(*o), .why = {}});
     return true;
   };
@@ -168,6 +170,7 @@ result<step> plan_watch(context& c) {
                   .bookmarks = o.bookmarks,
                   .timeout = o.timeout,
                   .answer = c.request.answer};
+  plan.sight = sight_of(c.request);
   plan.converted = after_webhook(c, plan.fields);
   const auto* name = plan.fields.required("metadata.name");
   auto single = c.request.name.empty() ? (name ? *name : std::string{}) : c.request.name;

@@ -29,7 +29,7 @@ struct watch_plan {
   bool bookmarks = false;
   duration timeout{}; // 0: the server's own choice
   api::wanted answer;
-  bool uninitialized = false; // also objects that wait for initializers
+  veil sight = veil::none; // of objects that wait for initializers
   /// Its objects go through a conversion webhook, and are then selected by these.
   std::optional<api::field_selector> converted{};
 

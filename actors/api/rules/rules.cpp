@@ -107,9 +107,10 @@ field_errors validate_update(const schema::resource& of, const json& tree, const
   const auto& rules = rules_of(of);
   check_metadata(tree, rules.name, out);
   check_metadata_update(tree, old, out);
+  auto unseen = of.plural == "pods" && member(old, "metadata").contains("initializers"); // by nodes
   // what was stored once stays valid: a status or a binding is no change of the spec
   if (rules.check && subresource.empty())
-    rules.check(tree, &old, out);
+    rules.check(tree, unseen ? nullptr : &old, out);
   if (rules.part && !subresource.empty())
     rules.part(tree, old, subresource, out);
   return out;

@@ -4,6 +4,7 @@
 #include "actors/api/worker/access.hpp"
 #include "actors/api/worker/core.hpp"
 #include "actors/api/worker/fair.hpp"
+#include "actors/api/worker/held.hpp"
 #include "actors/api/worker/outside.hpp"
 #include "actors/api/worker/state.hpp"
 #include "actors/kernel/trace/asker.hpp"
@@ -264,8 +265,6 @@ at_once perform(pointer self, const job_ptr& j, order::call_out o) {
   return std::nullopt;
 }
 
-at_once perform(pointer, const job_ptr&, order::call_out) { return event::called{}; }
-
 at_once perform(pointer self, const job_ptr& j, order::prepare) {
   auto& s = self->state;
   const auto& r = j->core.request();
@@ -315,8 +314,16 @@ at_once perform(pointer self, const job_ptr& j, order::propose) {
   return std::nullopt;
 }
 
-at_once perform(pointer, const job_ptr& j, order::answer o) {
-  settle(j, std::move(o.with));
+at_once perform(pointer self, const job_ptr& j, order::answer o) {
+  const auto& wrote = j->core.transaction().then;
+  if (o.with.code >= 300 || wrote.empty()
+      || pipeline::veil_of(wrote.front().value) == pipeline::veil::none) {
+    settle(j, std::move(o.with));
+    return std::nullopt;
+  }
+  step_aside(self, j);
+  after_uninitialized(self, j->core.request(), wrote.front(), std::move(o.with),
+                      [j](api::response a) { settle(j, std::move(a)); });
   return std::nullopt;
 }
 

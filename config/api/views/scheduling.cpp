@@ -165,6 +165,7 @@ result<pod_demand> pod_demand::from(const api::object& o) {
   out.ended = phase == "Succeeded" || phase == "Failed";
   out.priority = spec["priority"].number();
   out.preempts = spec["preemptionPolicy"].view() != "Never";
+  out.gated = static_cast<bool>(root["metadata"]["initializers"]);
   spec["schedulingGates"].each([&](reader) { out.gated = true; });
   out.requests = read_requests(spec);
   out.node_selector = spec["nodeSelector"].strings();

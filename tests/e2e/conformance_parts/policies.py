@@ -7,7 +7,7 @@ MATCH = {"resourceRules": RULES}
 
 
 def webhook(**more):
-    return {"webhooks": [{"name": "e2e.example.com", "clientConfig": {"url": "https://nowhere.invalid"}, "sideEffects": "None",
+    return {"webhooks": [{"name": "e2e.example.com", "clientConfig": {"service": {"namespace": "default", "name": "nobody"}}, "sideEffects": "None",
                           "admissionReviewVersions": ["v1"], "failurePolicy": "Ignore", "rules": RULES, **more}]}
 
 

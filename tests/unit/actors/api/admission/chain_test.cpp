@@ -34,9 +34,8 @@ TEST_CASE("admission: the chain is Kubernetes' order, and every name may be swit
 TEST_CASE("admission: a name that switches nothing is taken, and said so") {
   CHECK(make_chain({}, {"RBACEscalation"})); // once a plugin; nothing switches it off
   auto said = warnings_of({"ValidatingAdmissionWebhook", "AlwaysPullImages"}, {"RBACEscalation"});
-  REQUIRE(said.size() == 2);
+  REQUIRE(said.size() == 1);
   CHECK(said[0].find("RBACEscalation is not switched off") != std::string::npos);
-  CHECK(said[1].find("ValidatingAdmissionWebhook has no effect yet") != std::string::npos);
   CHECK(warnings_of({"AlwaysPullImages"}, {"LimitRanger"}).empty());
 }
 

@@ -93,11 +93,11 @@ const rule rules[] = {
   {"unknown fields are not kept by a flag",
    [](json& c) { c["spec"]["preserveUnknownFields"] = true; }, "spec.preserveUnknownFields",
    "must be false"},
-  {"webhooks that convert are refused",
+  {"a webhook that converts must be somewhere",
    [](json& c) {
      c["spec"]["conversion"] = {{"strategy", "Webhook"}};
    },
-   "spec.conversion.strategy", "conversion webhooks are not called by this server"},
+   "spec.conversion.webhook.clientConfig", "exactly one of url or service is required"},
   {"other strategies are unknown",
    [](json& c) {
      c["spec"]["conversion"] = {{"strategy", "Magic"}};

@@ -21,6 +21,8 @@ constexpr std::array all_media{media::json, media::yaml, media::protobuf};
 
 /// A definition's name is not free to choose.
 std::string name_for(const resource& of) {
+  if (of.plural == "apiservices")
+    return "v1.example.com";
   return of.plural == "customresourcedefinitions" ? "full.example.com" : "full";
 }
 
@@ -139,6 +141,13 @@ struct hint {
   const char* at;
   const char* value; // empty: without it
 };
+constexpr auto full_webhooks = R"([{"name":"a.example.com","admissionReviewVersions":["v1"],
+  "clientConfig":{"caBundle":"YWJj","service":{"name":"a","namespace":"b","path":"/c","port":7}},
+  "failurePolicy":"Ignore","matchPolicy":"Exact","sideEffects":"None","timeoutSeconds":7,
+  "matchConditions":[{"name":"a","expression":"true"}],
+  "namespaceSelector":{"matchLabels":{"a":"b"}},"objectSelector":{"matchLabels":{"c":"d"}},
+  "rules":[{"operations":["CREATE"],"apiGroups":["a"],"apiVersions":["b"],"resources":["c"],
+            "scope":"Cluster"}]}])";
 constexpr hint hints[] = {
   {"PersistentVolumeClaim", "/spec/resources", R"({"requests":{"storage":"1Gi"}})"},
   {"PersistentVolume", "/spec/capacity", R"({"storage":"1Gi"})"},
@@ -219,6 +228,13 @@ constexpr hint hints[] = {
         "selectableFields":[{"jsonPath":".spec.a"}],
         "additionalPrinterColumns":[{"name":"A","type":"string","jsonPath":".spec.a",
           "description":"d","format":"byte","priority":1}]}])"},
+  {"APIService", "/metadata/name", R"("v1.example.com")"},
+  {"APIService", "/spec/group", R"("example.com")"},
+  {"APIService", "/spec/version", R"("v1")"},
+  {"APIService", "/spec/insecureSkipTLSVerify", ""},
+  {"InitializerConfiguration", "/initializers/0/name", R"("a.example.com")"},
+  {"MutatingWebhookConfiguration", "/webhooks", full_webhooks},
+  {"ValidatingWebhookConfiguration", "/webhooks", full_webhooks},
   {"Event", "/type", R"("Normal")"},
   {"Event", "/deprecatedCount", ""}, // refused beside eventTime, as the next
   {"Event", "/deprecatedFirstTimestamp", ""},
