@@ -1,6 +1,7 @@
 // `troupe`: reads the command line and calls the command.
 #include "actors/main/program.hpp"
 
+#include "actors/main/commands/kube_apiserver.hpp"
 #include "runtime/host/memory.hpp"
 
 #include <CLI/CLI.hpp>
@@ -40,7 +41,18 @@ void add_subcommands(CLI::App& app, command& chosen) {
   }
 }
 
+int exit_code_of(const result<int>& done) {
+  if (done)
+    return *done;
+  std::cerr << "troupe: " << done.error().message << std::endl;
+  for (const auto& c : done.error().causes)
+    std::cerr << "  " << c.field << ": " << c.message << std::endl;
+  return done.error().reason == reason::bad_request ? 2 : 1;
+}
+
 int run(int argc, char** argv) {
+  if (argc > 0 && std::filesystem::path{argv[0]}.filename() == "kube-apiserver")
+    return exit_code_of(run_as_kube_apiserver({argv + 1, argv + argc}));
   CLI::App app{"Troupe: a Kubernetes-compatible control plane made of actors."};
   common_options common{.data_dir = default_data_dir()};
   command chosen;
@@ -54,13 +66,7 @@ int run(int argc, char** argv) {
     return app.exit(e) == 0 ? 0 : 2;
   }
   common.data_dir = std::filesystem::absolute(common.data_dir).lexically_normal();
-  auto done = chosen(common);
-  if (done)
-    return *done;
-  std::cerr << "troupe: " << done.error().message << std::endl;
-  for (const auto& c : done.error().causes)
-    std::cerr << "  " << c.field << ": " << c.message << std::endl;
-  return done.error().reason == reason::bad_request ? 2 : 1;
+  return exit_code_of(chosen(common));
 }
 
 } // namespace

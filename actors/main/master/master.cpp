@@ -391,9 +391,13 @@ result<kernel::tree> master::tree() {
 }
 
 result<pki::tls_context> master::serving(const pki::credential& own) const {
-  return pki::tls_context::server({.certificate_pem = own.cert.to_pem(),
-                                   .key_pem = own.secret.private_pem(),
-                                   .ca_pem = ca_of(secrets_) + secrets_.proxy_ca.to_pem(),
+  auto given = [this](const char* name, std::string otherwise) { // commands/kube_apiserver.cpp
+    return pki::read_file(pki_dir_of(with_) + "/given-" + name).value_or(std::move(otherwise));
+  };
+  return pki::tls_context::server({.certificate_pem = given("serving.crt", own.cert.to_pem()),
+                                   .key_pem = given("serving.key", own.secret.private_pem()),
+                                   .ca_pem = ca_of(secrets_) + secrets_.proxy_ca.to_pem()
+                                             + given("client-ca.crt", {}),
                                    .check = pki::peer_check::optional,
                                    .alpn = {"http/1.1"}});
 }
