@@ -165,8 +165,10 @@ result<step> replace_object(context& c, const found& old, replacement with) {
   auto owners = with.owners ? apply::to_text(*with.owners)
                             : record_change(c, sent, old.owners, &old.tree, tree);
   CHECK_RETURN(mutate(c, admission::operation::update, tree, &old.tree, w.what));
-  if (c.adopted)
+  if (c.adopted) {
     confine(c, tree, old.tree);
+    count_generation(c, tree, old.tree);
+  }
   CHECK_RETURN(validate(c, tree, &old.tree));
   warn_of_odd(c, tree, &old.tree);
   auto goes = ready_to_go(c, tree); // its last finalizer went

@@ -1,0 +1,42 @@
+// What webhooks and aggregated APIs answer, and the URLs that name them.
+#include "actors/api/aggregation/merge.hpp"
+#include "actors/api/rules/webhooks.hpp"
+#include "actors/api/webhooks/verdict.hpp"
+#include "tests/fuzz/surfaces.hpp"
+
+namespace troupe::fuzz {
+namespace {
+
+bool is_one_line(const std::string& text) {
+  return text.find_first_of("\r\n") == std::string::npos;
+}
+
+void read_as_review(std::string_view bytes) {
+  pipeline::call call{{.api_version = "admission.k8s.io/v1beta1"}};
+  call.hear(bytes);
+  if (!call.said())
+    return;
+  auto v = webhooks::read_verdict({.name = "a.b.c", .mutates = true}, *call.said());
+  if (!v)
+    return;
+  const auto& refusal = v->refusal;
+  expect(refusal || call.said()->at("allowed") == true, "only a yes allows");
+  expect(!refusal || refusal->code >= 400, "a refusal is an error");
+  expect(std::ranges::all_of(v->warnings, is_one_line), "a warning is one header");
+}
+
+} // namespace
+
+void run_reviews(std::string_view bytes) {
+  read_as_review(bytes);
+  if (auto url = rules::parse_https_url(bytes))
+    expect(!url->host.empty() && is_one_line(url->host + url->path), "a URL fits into a request");
+  if (auto resources = aggregation::checked_resources(bytes)) {
+    auto one = std::make_shared<const aggregation::group_version>(
+      aggregation::group_version{"a.b", "v1", *resources});
+    auto whole = aggregation::merged("/apis", R"({"kind":"K","items":[]})", {one});
+    expect(whole && nlohmann::json::accept(*whole), "discovery stays JSON");
+  }
+}
+
+} // namespace troupe::fuzz
