@@ -3,6 +3,8 @@ find_package(Threads REQUIRED)
 find_library(CAF_CORE caf_core REQUIRED)  # Debian's libcaf-dev ships no CMake package
 add_library(CAF::core INTERFACE IMPORTED)
 set_target_properties(CAF::core PROPERTIES INTERFACE_LINK_LIBRARIES "${CAF_CORE};Threads::Threads")
+find_library(ABSL_TIME absl_time REQUIRED) # time zones; gRPC brings Abseil anyway
+find_library(ABSL_TIME_ZONE absl_time_zone REQUIRED)
 find_package(RocksDB REQUIRED)
 find_package(Boost 1.74 REQUIRED)
 find_package(nlohmann_json REQUIRED)

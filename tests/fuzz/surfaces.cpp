@@ -5,11 +5,12 @@
 namespace troupe::fuzz {
 
 std::span<const surface> surfaces() {
-  static constexpr std::array<surface, 10> all{{{"json", run_json},
+  static constexpr std::array<surface, 11> all{{{"json", run_json},
                                                 {"yaml", run_yaml},
                                                 {"protobuf", run_protobuf},
                                                 {"patches", run_patches},
                                                 {"apply", run_apply},
+                                                {"batch", run_batch},
                                                 {"selectors", run_selectors},
                                                 {"http", run_http},
                                                 {"tokens", run_tokens},

@@ -32,6 +32,7 @@ void run_yaml(std::string_view bytes);
 void run_protobuf(std::string_view bytes);
 void run_patches(std::string_view bytes);
 void run_apply(std::string_view bytes);
+void run_batch(std::string_view bytes);
 void run_selectors(std::string_view bytes);
 void run_http(std::string_view bytes);
 void run_tokens(std::string_view bytes);
