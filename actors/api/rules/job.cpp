@@ -2,6 +2,8 @@
 #include "actors/api/rules/kinds.hpp"
 #include "actors/api/rules/names.hpp"
 #include "actors/api/rules/workload.hpp"
+#include "config/batch/cron.hpp"
+#include "config/batch/indexes.hpp"
 
 #include <algorithm>
 #include <array>
@@ -97,6 +99,57 @@ void check_job_template(const json& spec, const field_path& at, field_errors& ou
   check_failure_policy(spec, at, out);
 }
 
+void check_success_rule(const json& rule, std::int64_t completions, const field_path& at,
+                        field_errors& out) {
+  auto count = number_of(rule, "succeededCount");
+  auto at_most = [&](std::int64_t most, const std::string& of) {
+    if (count && *count > most)
+      out.invalid(at / "succeededCount", *count,
+                  "must be less than or equal to " + std::to_string(most) + " (the number of " + of
+                    + ")");
+  };
+  check_at_least(rule, "succeededCount", 0, at, out);
+  at_most(completions, "specified completions");
+  auto text = text_of(rule, "succeededIndexes");
+  if (!rule.contains("succeededIndexes")) {
+    if (!count)
+      out.required(at, "at least one of succeededCount or succeededIndexes must be specified");
+  } else if (auto among = batch::indexes::parse(text, completions)) {
+    at_most(among->size(), "indexes in the specified succeededIndexes field");
+  } else {
+    out.invalid(at / "succeededIndexes", text,
+                "error parsing succeededIndexes: " + among.error().message);
+  }
+}
+
+void check_success_policy(const json& spec, const field_path& at, field_errors& out) {
+  if (!spec.contains("successPolicy"))
+    return;
+  if (text_of(spec, "completionMode") != "Indexed")
+    return out.invalid(at / "successPolicy", spec["successPolicy"],
+                       "requires indexed completion mode");
+  const auto& rules = member(spec["successPolicy"], "rules");
+  auto here = at / "successPolicy" / "rules";
+  if (rules.empty())
+    out.required(here, "at least one rules must be specified when the successPolicy is specified");
+  else if (rules.size() > 20)
+    out.too_many(here, rules.size(), 20);
+  for (std::size_t i = 0; i < rules.size(); ++i)
+    check_success_rule(rules[i], number_of(spec, "completions").value_or(0), here[i], out);
+}
+
+/// The pods of an indexed Job have its name and their index as their hostname.
+void check_index_hostnames(const json& tree, field_errors& out) {
+  const auto& spec = member(tree, "spec");
+  auto completions = number_of(spec, "completions").value_or(0);
+  std::string name{text_of(member(tree, "metadata"), "name")};
+  if (text_of(spec, "completionMode") != "Indexed" || completions <= 0 || name.empty())
+    return;
+  if (auto longest = name + '-' + std::to_string(completions - 1); !dns_label(longest).empty())
+    out.invalid(field_path{"metadata.name"}, name,
+                "will not able to create pod with invalid DNS label: " + longest);
+}
+
 } // namespace
 
 void check_job(const json& tree, const json* old, field_errors& out) {
@@ -110,12 +163,15 @@ void check_job(const json& tree, const json* old, field_errors& out) {
     out.invalid(spec_path / "template" / "metadata" / "labels",
                 member(member(member(spec, "template"), "metadata"), "labels"),
                 "`selector` does not match template `labels`");
-  if (!old)
-    return;
+  if (!old) {
+    check_success_policy(spec, spec_path, out);
+    return check_index_hostnames(tree, out);
+  }
   const auto& was = member(*old, "spec");
   check_same(spec, was, "selector", spec_path, out);
   check_same(spec, was, "completionMode", spec_path, out);
-  check_same(spec, was, "podFailurePolicy", spec_path, out);
+  for (const char* key : {"podFailurePolicy", "successPolicy", "backoffLimitPerIndex", "managedBy"})
+    check_same(spec, was, key, spec_path, out);
   auto elastic = text_of(spec, "completionMode") == "Indexed"
                  && member(spec, "completions") == member(spec, "parallelism");
   if (!elastic)
@@ -126,6 +182,10 @@ void check_job(const json& tree, const json* old, field_errors& out) {
       if (tmpl.contains("spec"))
         tmpl["spec"] =
           without(tmpl["spec"], {"nodeSelector", "affinity", "tolerations", "schedulingGates"});
+      for (const char* list : {"containers", "initContainers"})
+        if (member(tmpl, "spec").contains(list))
+          for (auto& container : tmpl["spec"][list])
+            container = without(container, {"resources"});
       if (tmpl.contains("metadata"))
         tmpl["metadata"] = without(tmpl["metadata"], {"labels", "annotations"});
       return tmpl;
@@ -137,8 +197,12 @@ void check_job(const json& tree, const json* old, field_errors& out) {
   }
 }
 
-void check_cron_job(const json& tree, const json*, field_errors& out) {
+void check_cron_job(const json& tree, const json* old, field_errors& out) {
   const auto& spec = member(tree, "spec");
+  // What is stored stays writable, also when its zone has left the database.
+  auto is_new = [&](const char* key) {
+    return !old || member(member(*old, "spec"), key) != member(spec, key);
+  };
   if (auto name = text_of(member(tree, "metadata"), "name"); name.size() > 52)
     out.invalid(field_path{"metadata.name"}, name, "must be no more than 52 characters");
   auto schedule = text_of(spec, "schedule");
@@ -147,7 +211,7 @@ void check_cron_job(const json& tree, const json*, field_errors& out) {
   else if (schedule.find("TZ=") != std::string::npos)
     out.invalid(spec_path / "schedule", schedule,
                 "cannot use TZ or CRON_TZ in schedule, use timeZone field instead");
-  else if (auto why = cron_schedule(schedule); !why.empty())
+  else if (auto why = cron_schedule(schedule); !why.empty() && is_new("schedule"))
     out.invalid(spec_path / "schedule", schedule, why);
   for (const char* key :
        {"startingDeadlineSeconds", "successfulJobsHistoryLimit", "failedJobsHistoryLimit"})
@@ -158,8 +222,13 @@ void check_cron_job(const json& tree, const json*, field_errors& out) {
     out.invalid(spec_path / "timeZone", zone,
                 "timeZone must be an explicit time zone as defined in "
                 "https://www.iana.org/time-zones");
+  else if (zone.is_string() && is_new("timeZone"))
+    if (auto known = batch::check_zone(zone.get<std::string>()); !known)
+      out.invalid(spec_path / "timeZone", zone, known.error().message);
   const auto& job = member(member(spec, "jobTemplate"), "spec");
   check_job_template(job, spec_path / "jobTemplate" / "spec", out);
+  if (is_new("jobTemplate"))
+    check_success_policy(job, spec_path / "jobTemplate" / "spec", out);
   if (member(job, "manualSelector") == json(true))
     out.not_supported(spec_path / "jobTemplate" / "spec" / "manualSelector", true,
                       std::array<std::string_view, 2>{"nil", "false"});

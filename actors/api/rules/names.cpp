@@ -1,5 +1,7 @@
 #include "actors/api/rules/names.hpp"
 
+#include "config/batch/cron.hpp"
+
 #include <algorithm>
 #include <arpa/inet.h>
 #include <array>
@@ -45,44 +47,10 @@ bool name_form(text s) {
                         [](char c) { return alnum(c) || c == '-' || c == '_' || c == '.'; });
 }
 
-bool cron_number(text s, int low, int high) {
+bool number_within(text s, int low, int high) {
   int value = 0;
   auto [end, error] = std::from_chars(s.data(), s.data() + s.size(), value);
   return error == std::errc{} && end == s.data() + s.size() && value >= low && value <= high;
-}
-
-bool cron_value(text s, int low, int high, text names) {
-  if (cron_number(s, low, high))
-    return true;
-  if (s.size() != 3 || names.empty())
-    return false;
-  std::string upper{s};
-  std::transform(upper.begin(), upper.end(), upper.begin(),
-                 [](char c) { return lower(c) ? static_cast<char>(c - 'a' + 'A') : c; });
-  auto at = names.find(upper);
-  return at != names.npos && at % 3 == 0;
-}
-
-/// `*`, `a`, `a-b`, each with `/step`, in a list.
-bool cron_field(text field, int low, int high, text names) {
-  while (true) {
-    auto comma = field.find(',');
-    auto part = field.substr(0, comma);
-    if (auto slash = part.find('/'); slash != part.npos) {
-      if (!cron_number(part.substr(slash + 1), 1, 1000))
-        return false;
-      part = part.substr(0, slash);
-    }
-    auto dash = part.find('-');
-    auto good = part == "*" || part == "?"
-                || (cron_value(part.substr(0, dash), low, high, names)
-                    && (dash == part.npos || cron_value(part.substr(dash + 1), low, high, names)));
-    if (!good)
-      return false;
-    if (comma == field.npos)
-      return true;
-    field.remove_prefix(comma + 1);
-  }
 }
 
 } // namespace
@@ -245,40 +213,14 @@ std::string cidr(text s) {
   auto slash = s.find('/');
   auto six = s.find(':') != s.npos;
   if (slash == s.npos || !ip_address(s.substr(0, slash)).empty()
-      || !cron_number(s.substr(slash + 1), 0, six ? 128 : 32))
+      || !number_within(s.substr(slash + 1), 0, six ? 128 : 32))
     return "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
   return {};
 }
 
 std::string cron_schedule(text s) {
-  if (!s.empty() && s[0] == '@') {
-    constexpr std::array<text, 7> macros{"@yearly", "@annually", "@monthly", "@weekly",
-                                         "@daily",  "@midnight", "@hourly"};
-    if (std::find(macros.begin(), macros.end(), s) != macros.end() || s.substr(0, 7) == "@every ")
-      return {};
-    return "unrecognized descriptor: " + std::string{s};
-  }
-  std::vector<text> fields;
-  for (std::size_t at = 0; (at = s.find_first_not_of(" \t", at)) != s.npos;) {
-    auto end = std::min(s.find_first_of(" \t", at), s.size());
-    fields.push_back(s.substr(at, end - at));
-    at = end;
-  }
-  if (fields.size() != 5)
-    return "expected exactly 5 fields, found " + std::to_string(fields.size()) + ": ["
-           + std::string{s} + "]";
-  constexpr auto months = "JANFEBMARAPRMAYJUNJULAUGSEPOCTNOVDEC";
-  constexpr auto days = "SUNMONTUEWEDTHUFRISAT";
-  struct bounds {
-    int low, high;
-    text names;
-  };
-  constexpr std::array<bounds, 5> limits{
-    {{0, 59, {}}, {0, 23, {}}, {1, 31, {}}, {1, 12, months}, {0, 7, days}}};
-  for (std::size_t i = 0; i < 5; ++i)
-    if (!cron_field(fields[i], limits[i].low, limits[i].high, limits[i].names))
-      return "failed to parse " + std::string{fields[i]};
-  return {};
+  auto parsed = batch::schedule::parse(s);
+  return parsed ? std::string{} : parsed.error().message;
 }
 
 } // namespace troupe::rules

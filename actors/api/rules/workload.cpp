@@ -91,6 +91,14 @@ void check_daemon_update(const json& rolling, const field_path& at, field_errors
     out.required(at / "maxUnavailable", "cannot be 0 when maxSurge is 0");
 }
 
+void check_ordinal_update(const json& rolling, const field_path& at, field_errors& out) {
+  auto unavailable = share_of(rolling, "maxUnavailable", at, out);
+  if (unavailable && unavailable->number == 0)
+    out.invalid(at / "maxUnavailable", rolling["maxUnavailable"], "cannot be 0");
+  else if (unavailable && unavailable->percent && unavailable->number > 100)
+    out.invalid(at / "maxUnavailable", rolling["maxUnavailable"], "must not be greater than 100%");
+}
+
 const json& spec_of(const json& tree) { return member(tree, "spec"); }
 
 } // namespace
@@ -147,6 +155,10 @@ void check_stateful_set(const json& tree, const json* old, field_errors& out) {
   check_selected_template(spec, "statefulset", out);
   check_at_least(member(member(spec, "updateStrategy"), "rollingUpdate"), "partition", 0,
                  spec_path / "updateStrategy" / "rollingUpdate", out);
+  if (const auto& strategy = member(spec, "updateStrategy");
+      !old || strategy != member(spec_of(*old), "updateStrategy"))
+    check_ordinal_update(member(strategy, "rollingUpdate"),
+                         spec_path / "updateStrategy" / "rollingUpdate", out);
   check_at_least(member(spec, "ordinals"), "start", 0, spec_path / "ordinals", out);
   if (!old)
     return;

@@ -374,3 +374,27 @@
     - {metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
     /spec/template/spec/containers/0/volumeMounts: [{name: data, mountPath: /a}, {name: other, mountPath: /b}]
   says: 'spec.template.spec.containers[0].volumeMounts[1].name: Not found: "other"'
+- rule: a stateful set's update moves
+  of: stateful set
+  set: {/spec/updateStrategy: {rollingUpdate: {maxUnavailable: 0}}}
+  says: 'spec.updateStrategy.rollingUpdate.maxUnavailable: Invalid value: 0: cannot be 0'
+- rule: a cron job's time zone exists
+  of: cron job
+  set: {/spec/timeZone: Mars/Olympus}
+  says: 'spec.timeZone: Invalid value: "Mars/Olympus": unknown time zone Mars/Olympus'
+- rule: a success policy names indexes that the job has
+  of: job
+  set: {/spec/completionMode: Indexed, /spec/completions: 2, /spec/successPolicy: {rules: [{succeededIndexes: 0-2}]}}
+  says: >-
+    spec.successPolicy.rules[0].succeededIndexes: Invalid value: "0-2": error parsing succeededIndexes: too large
+    index: "2"
+- rule: a success policy can be met
+  of: job
+  set: {/spec/completionMode: Indexed, /spec/completions: 2, /spec/successPolicy: {rules: [{succeededCount: 3}]}}
+  says: >-
+    spec.successPolicy.rules[0].succeededCount: Invalid value: 3: must be less than or equal to 2 (the number of
+    specified completions)
+- rule: an indexed job's name makes hostnames
+  of: job
+  set: {/metadata/name: a.b, /spec/completionMode: Indexed, /spec/completions: 2}
+  says: 'metadata.name: Invalid value: "a.b": will not able to create pod with invalid DNS label: a.b-1'
