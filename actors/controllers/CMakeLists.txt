@@ -1,3 +1,10 @@
+# The cores of the workloads beyond Deployments.
+troupe_module(controllers_workloads
+  SOURCES workload/parent.cpp workload/history.cpp stateful_set/observed.cpp stateful_set/claims.cpp stateful_set/plan.cpp
+          daemon_set/observed.cpp daemon_set/plan.cpp job/observed.cpp job/ledger.cpp job/policy.cpp job/pods.cpp job/plan.cpp
+          cron_job/plan.cpp config_roll/plan.cpp
+  USES actors_controllers config_batch)
+
 # The cores: what is decided.
 troupe_module(actors_controllers
   SOURCES action.cpp selection.cpp disrupted.cpp expectations.cpp names.cpp json.cpp claim.cpp
@@ -20,9 +27,10 @@ troupe_module(autoscaler
 
 # The shell: who acts on it.
 troupe_module(actors_controllers_shell
-  SOURCES shell/cache.cpp shell/work_queue.cpp shell/requests.cpp shell/reconciler.cpp
+  SOURCES shell/cache.cpp shell/work_queue.cpp shell/requests.cpp shell/recount.cpp shell/reconciler.cpp
           node_ipam/register.cpp
           replica_set/register.cpp deployment/register.cpp endpoints/register.cpp
+          stateful_set/register.cpp daemon_set/register.cpp job/register.cpp cron_job/register.cpp config_roll/register.cpp
           role_aggregation/register.cpp namespace_basics/register.cpp pod_gc/register.cpp collector/register.cpp
           certificates/register.cpp token_cleaner/register.cpp volume_protection/register.cpp
           node_health/register.cpp node_health/watcher.cpp taint_eviction/register.cpp
@@ -32,5 +40,5 @@ troupe_module(actors_controllers_shell
           service_addresses/register.cpp affinity_eviction/register.cpp controllers.cpp
   ALONE disruption/register.cpp node_health/register.cpp node_health/watcher.cpp taint_eviction/register.cpp
         service_addresses/register.cpp
-  USES actors_controllers actors_client actors_kernel config_schema config_settings autoscaler
+  USES actors_controllers controllers_workloads actors_client actors_kernel config_schema config_settings autoscaler
   LINKS nlohmann_json::nlohmann_json)

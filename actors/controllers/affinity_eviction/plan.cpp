@@ -1,6 +1,7 @@
 #include "actors/controllers/affinity_eviction/plan.hpp"
 
 #include "actors/controllers/disrupted.hpp"
+#include "actors/controllers/node_terms.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -12,14 +13,6 @@ namespace {
 using nlohmann::json;
 
 constexpr std::string_view lasting = "requiredDuringSchedulingRequiredDuringExecution";
-
-bool matches(const views::node_term& term, const api::metadata& node) {
-  api::string_map fields{{"metadata.name", node.name}};
-  return std::all_of(term.labels.begin(), term.labels.end(),
-                     [&](const auto& r) { return r.matches(node.labels); })
-         && std::all_of(term.fields.begin(), term.fields.end(),
-                        [&](const auto& r) { return r.matches(fields); });
-}
 
 bool in_namespaces(const observed& o, const views::pod_term& term, const std::string& ns) {
   if (std::find(term.namespaces.begin(), term.namespaces.end(), ns) != term.namespaces.end())
@@ -72,7 +65,7 @@ bool holds(const observed& o) {
   const auto& r = o.rules;
   if (r.has_node_terms
       && std::none_of(r.node_terms.begin(), r.node_terms.end(),
-                      [&](const auto& t) { return matches(t, o.node); }))
+                      [&](const auto& t) { return control::node_meets(t, o.node); }))
     return false;
   return std::all_of(r.affinity.begin(), r.affinity.end(),
                      [&](const auto& t) { return is_near(o, t, true); })

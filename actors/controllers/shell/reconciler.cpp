@@ -2,6 +2,8 @@
 
 #include "actors/client/steady.hpp"
 #include "actors/controllers/expectations.hpp"
+#include "actors/controllers/shell/event_budget.hpp"
+#include "actors/controllers/shell/recount.hpp"
 #include "actors/controllers/shell/requests.hpp"
 #include "actors/controllers/shell/work_queue.hpp"
 #include "actors/kernel/actor.hpp"
@@ -42,6 +44,7 @@ struct reconciler_state {
   expectations awaited;
   work_queue queue;
   event_book book;
+  event_budget budget;
   random_source random;
   std::map<resource, revision> told;
   std::map<std::string, failure> trouble; // by key
@@ -103,7 +106,7 @@ void arm(pointer self) {
 
 void record(pointer self, const emit& e) {
   auto& s = self->state;
-  if (s.events >= most_events)
+  if (s.events >= most_events || !s.budget.admits(e, steady(self)))
     return;
   ++s.events;
   const auto& said = s.book.note(e, self->now(), s.random);
@@ -160,16 +163,23 @@ void answered(pointer self, const performance_ptr& p, const step& what,
   go_on(self, p);
 }
 
-bool may_overlap(const action& a) {
-  return std::holds_alternative<create>(a) || std::holds_alternative<remove>(a);
+/// Creates and deletes overlap, and so does one and the same patch of several pods.
+bool may_overlap(const action& a, const action& b) {
+  const auto* first = std::get_if<patch>(&a);
+  const auto* second = std::get_if<patch>(&b);
+  if (first != nullptr && second != nullptr)
+    return first->at.of == of::pods && second->at.of == of::pods && first->body == second->body;
+  auto whole = [](const action& one) {
+    return std::holds_alternative<create>(one) || std::holds_alternative<remove>(one);
+  };
+  return whole(a) && whole(b);
 }
 
 void go_on(pointer self, const performance_ptr& p) {
   auto& s = self->state;
   while (!p->failed && p->next < p->steps.size()) {
-    bool free = may_overlap(p->steps[p->next].what);
-    bool crowd = p->next > 0 && may_overlap(p->steps[p->next - 1].what);
-    auto room = free && crowd ? s.with.writes_at_once : 1;
+    bool crowd = p->next > 0 && may_overlap(p->steps[p->next - 1].what, p->steps[p->next].what);
+    auto room = crowd ? s.with.writes_at_once : 1;
     if (p->under_way >= room)
       return;
     auto& what = p->steps[p->next++];
@@ -221,26 +231,12 @@ void perform(pointer self, const std::string& key, actions plan) {
 
 // -- counting again after a change of leaders ------------------------------------
 
-bool all_known(const cache& known, const resource& of, const std::string& ns,
-               const api::response& listed) {
-  auto list = nlohmann::json::parse(listed.body ? *listed.body : "{}", nullptr, false);
-  if (!list.is_object() || !list.contains("items"))
-    return false;
-  for (const auto& item : list["items"]) {
-    auto name = item["metadata"].value("name", "");
-    auto o = known.get(of, ns, name);
-    if (!o || o->meta.uid != item["metadata"].value("uid", ""))
-      return false;
-  }
-  return true;
-}
-
 /// True: the key has to wait for the answer.
 bool must_count(pointer self, const std::string& key, const actions& plan) {
   auto& s = self->state;
-  bool creates = std::any_of(plan.begin(), plan.end(),
-                             [](const auto& a) { return std::holds_alternative<create>(a); });
-  if (!creates || !s.with.what.counts || s.confirmed.contains(key))
+  if (plan.empty() && s.confirmed.contains(key) && !s.with.what.counts(s.known, key))
+    s.confirmed.erase(key); // its object is gone
+  if (!relies_on_count(plan) || !s.with.what.counts || s.confirmed.contains(key))
     return false;
   auto which = s.with.what.counts(s.known, key);
   if (!which)
@@ -258,8 +254,8 @@ bool must_count(pointer self, const std::string& key, const actions& plan) {
     .then([self, key, which](const result<client::called>& answer) {
       auto& h = self->state;
       --h.performing;
-      if (answer && !failure_of(answer->answer)
-          && all_known(h.known, which->of, which->ns, answer->answer)) {
+      if (auto from = answer ? trusted_from(h.known, *which, answer->answer) : std::nullopt) {
+        h.awaited.expect(key, which->of, *from, steady(self));
         h.confirmed.insert(key);
         h.queue.done(key);
         h.queue.add(key);

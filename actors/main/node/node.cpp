@@ -331,7 +331,11 @@ result<kernel::tree> node::kubelet_tree() {
                  const engine::actor_time& time) -> std::shared_ptr<runtime::driver> {
       fake::options o;
       o.behave = [start](const runtime::container_config& c, const runtime::sandbox_config&) {
-        return fake::behaviour{.start = start, .runs = c.ends ? std::optional(0ns) : std::nullopt};
+        auto is = [&](const char* word) { return c.command.size() == 1 && c.command[0] == word; };
+        bool ends = c.ends || is("true") || is("false");
+        return fake::behaviour{.start = start,
+                               .runs = ends ? std::optional(0ns) : std::nullopt,
+                               .exit_code = is("false") ? 1 : 0};
       };
       return fake::make_driver({time.now, time.after}, std::move(o));
     };

@@ -1,11 +1,11 @@
 #include "config/api/views/workload.hpp"
 
 #include "config/api/views/parts.hpp"
+#include "config/api/views/read_share.hpp"
 
 #include <charconv>
 
 namespace troupe::views {
-namespace {
 
 share read_share(reader at, share absent) {
   if (!at)
@@ -18,8 +18,10 @@ share read_share(reader at, share absent) {
   return out;
 }
 
+namespace {
+
 std::optional<share> read_share(reader at) {
-  return at ? std::optional{read_share(at, {})} : std::nullopt;
+  return at ? std::optional{views::read_share(at, {})} : std::nullopt;
 }
 
 } // namespace

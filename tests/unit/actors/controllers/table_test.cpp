@@ -51,7 +51,7 @@ TEST_CASE("controllers: the setting decides who is in the leader's tree") {
   CHECK(fewer.size() == all.size() - 1);
   // What is no controller in Kubernetes cannot be switched off.
   std::set<std::string> always{"affinity-eviction", "custom-kinds", "custom-objects", "event-ttl"};
-  CHECK(running_actors{{"job"}}.actors == always);
+  CHECK(running_actors{{"node-route"}}.actors == always);
   always.insert("replicaset");
   CHECK(running_actors{{"replicaset"}}.actors == always);
   // One of several duties keeps their actor.

@@ -1,0 +1,85 @@
+// What the registrations of the workloads share: from the cache to what a plan observes.
+#pragma once
+
+#include "actors/controllers/shell/registration.hpp"
+#include "actors/controllers/workload/history.hpp"
+
+namespace troupe::workload {
+
+/// The object of a key ("namespace/name"); null: it is gone.
+template <class View>
+std::shared_ptr<const View> view_at(const control::cache& c, const kind& what,
+                                    const std::string& key) {
+  auto [ns, name] = control::parts_of(key);
+  return c.shared_view<View>(what.of, c.get(what.of, ns, name));
+}
+
+template <class View>
+shared_views<View> views_of(const control::cache& c, const control::resource& of,
+                            const std::vector<api::object_ptr>& objects) {
+  shared_views<View> out;
+  out.reserve(objects.size());
+  for (const auto& o : objects)
+    if (auto seen = c.shared_view<View>(of, o))
+      out.push_back(std::move(seen));
+  return out;
+}
+
+/// The objects without a controller that `owner` selects.
+template <class View, class Owner>
+shared_views<View> orphans_for(const control::cache& c, const kind& what, const Owner& owner) {
+  auto all = c.orphans(what.of, owner.meta.ns);
+  std::erase_if(all, [&](const auto& o) { return !owner.selector.matches(o->meta.labels); });
+  return views_of<View>(c, what.of, all);
+}
+
+/// The objects that `owner` controls or might adopt.
+template <class View, class Owner>
+shared_views<View> children_of(const control::cache& c, const kind& what, const Owner& owner) {
+  auto out = orphans_for<View>(c, what, owner);
+  for (auto& own : views_of<View>(c, what.of, c.owned(what.of, owner.meta.uid)))
+    if (own->meta.ns == owner.meta.ns)
+      out.push_back(std::move(own));
+  return out;
+}
+
+/// Valid while the cache and the set are.
+inline observed_history history_of(const control::cache& c, const revised_set& set) {
+  return {.all = children_of<controller_revision>(c, revisions, set),
+          .taken = [&c, &set](const std::string& name) {
+            return c.get(revisions.of, set.meta.ns, name) != nullptr;
+          }};
+}
+
+/// Adds the keys that an object of `of` concerns: its own if it is one of `owners`, else its
+/// controller's, else those of all that might adopt it. `o` may be null.
+template <class Owner>
+void add_concerned(const control::cache& c, const kind& owners, const control::resource& of,
+                   const api::object_ptr& o, control::keys& due) {
+  if (!o)
+    return;
+  if (of == owners.of) {
+    due.insert(control::key_of(o->meta));
+  } else if (const auto* owner = o->meta.controller()) {
+    if (owner->kind == owners.name)
+      due.insert(control::key_of(o->meta.ns, owner->name));
+  } else {
+    for (const auto& other : views_of<Owner>(c, owners.of, c.in(owners.of, o->meta.ns)))
+      if (other->selector.matches(o->meta.labels))
+        due.insert(control::key_of(other->meta));
+  }
+}
+
+/// A registration's `counts`: the pods that the key's object selects.
+template <class Owner> auto selected_pods(const kind& owners) {
+  return [&owners](const control::cache& c,
+                   const std::string& key) -> std::optional<control::registration::count_again> {
+    auto owner = view_at<Owner>(c, owners, key);
+    if (!owner)
+      return std::nullopt;
+    return control::registration::count_again{
+      .of = pods.of, .ns = owner->meta.ns, .selector = api::to_string(owner->selector)};
+  };
+}
+
+} // namespace troupe::workload
