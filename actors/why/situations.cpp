@@ -102,9 +102,24 @@ constexpr std::array rows{
             workload_replaced, state},
   situation{subject::workload, "workload-empty", "no pods are asked for", "", workload_empty,
             state},
+  situation{subject::workload, "workload-held-back", "OnDelete or a partition keeps old pods", "",
+            workload_held_back, state},
   situation{subject::workload, "workload-moves", "a rollout is under way", "", workload_moves,
             state},
   situation{subject::workload, "workload-fine", "all pods are available", "", workload_fine, state},
+
+  situation{subject::job, "job-held", "it is deleted, and a finalizer keeps it", "", object_held},
+  situation{subject::job, "job-failed", "it has failed: why its pods did", "", job_failed},
+  situation{subject::job, "job-suspended", "it is suspended", "", batch_suspended},
+  situation{subject::job, "job-cannot-create", "the API refuses its pods", "", job_cannot_create},
+  situation{subject::job, "job-pods", "pods of it have troubles: which, and why", "", job_pods},
+  situation{subject::job, "job-state", "it runs or is complete", "", job_state, state},
+  situation{subject::cron_job, "cron-held", "it is deleted, and a finalizer keeps it", "",
+            object_held},
+  situation{subject::cron_job, "cron-suspended", "it is suspended", "", batch_suspended},
+  situation{subject::cron_job, "cron-never", "its schedule has no time", "", cron_never},
+  situation{subject::cron_job, "cron-overdue", "a time has passed without a Job", "", cron_overdue},
+  situation{subject::cron_job, "cron-waits", "its time has not come", "", cron_waits, state},
 
   situation{subject::service, "service-held", "it is deleted, and a finalizer keeps it",
             "it is not being deleted", object_held},
@@ -197,9 +212,9 @@ subject subject_of_kind(const kind& k) {
     if (k.plural == "replicationcontrollers")
       return subject::workload;
   }
-  return k.group == "apps" && (k.plural == "deployments" || k.plural == "replicasets")
-           ? subject::workload
-           : subject::any;
+  if (k.group == "batch")
+    return k.plural == "jobs" ? subject::job : subject::cron_job;
+  return k.group == "apps" && k.plural != "controllerrevisions" ? subject::workload : subject::any;
 }
 
 std::optional<told_finding> first_cause(const facts& f, subject of, const json& object) {

@@ -11,7 +11,18 @@
 
 namespace troupe::why {
 
-enum class subject : std::uint8_t { pod, workload, service, name_space, claim, volume, node, any };
+enum class subject : std::uint8_t {
+  pod,
+  workload,
+  job,
+  cron_job,
+  service,
+  name_space,
+  claim,
+  volume,
+  node,
+  any
+};
 
 /// A function that tells of one situation; nothing, when it does not apply.
 using tells = std::optional<finding>(const facts& f, const json& object);
@@ -55,7 +66,10 @@ tells pod_out_of_memory, pod_killed_by_probe, pod_crashes, pod_hook, pod_startup
 // workload.cpp
 tells workload_unseen, workload_paused, workload_quota, workload_security, workload_account,
   workload_cannot_create, workload_pods, workload_settles, workload_replaced, workload_empty,
-  workload_moves, workload_fine;
+  workload_held_back, workload_moves, workload_fine;
+// batch.cpp
+tells batch_suspended, job_failed, job_cannot_create, job_pods, job_state, cron_never, cron_overdue,
+  cron_waits;
 // service.cpp
 tells service_external, service_by_hand, service_selects_nothing, service_port_name,
   service_pods_unready, service_awaits_address, service_port_closed, service_late, service_serves;

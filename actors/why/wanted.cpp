@@ -86,7 +86,7 @@ void for_workload(const facts& f, const json& o, reads& out) {
   out.push_back(all_in("pods", ns));
   if (text(o, {"kind"}) == "Deployment")
     out.push_back(all_in("replicasets", ns, "apps"));
-  if (condition(o, "ReplicaFailure") != nullptr)
+  if (condition(o, "ReplicaFailure") != nullptr || refused_creation(f, o) != nullptr)
     out.push_back(all_in("resourcequotas", ns));
   for_samples(pods_of(f, o), out);
 }
@@ -186,6 +186,8 @@ void for_object(const facts& f, const json& o, reads& out) {
   out.push_back(events_about(namespace_of(o), name_of(o)));
   switch (subject_of_kind(f.about.kind)) {
   case subject::pod: return for_pod(o, out, true);
+  case subject::cron_job: return;
+  case subject::job:
   case subject::workload: return for_workload(f, o, out);
   case subject::service: return for_service(f, o, out);
   case subject::name_space: return for_namespace(f, o, out);

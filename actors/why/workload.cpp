@@ -1,4 +1,4 @@
-// Deployments, ReplicaSets and ReplicationControllers: why they lack pods, or pods that are ready.
+// Kinds whose pods run for ever: why they lack pods, or pods that are ready.
 #include "actors/why/workload.hpp"
 
 #include "actors/why/field.hpp"
@@ -20,8 +20,23 @@ std::int64_t revision_of(const json& set) {
            : std::stoll(found);
 }
 
-std::int64_t wanted_pods(const json& o) { return number(o, {"spec", "replicas"}, 1); }
-std::int64_t available_pods(const json& o) { return number(o, {"status", "availableReplicas"}); }
+bool is_daemon_set(const json& o) { return text(o, {"kind"}) == "DaemonSet"; }
+bool has_revisions(const json& o) { return is_daemon_set(o) || text(o, {"kind"}) == "StatefulSet"; }
+
+std::int64_t wanted_pods(const json& o) {
+  return is_daemon_set(o) ? number(o, {"status", "desiredNumberScheduled"})
+                          : number(o, {"spec", "replicas"}, 1);
+}
+std::int64_t made_pods(const json& o) {
+  return number(o, {"status", is_daemon_set(o) ? "currentNumberScheduled" : "replicas"});
+}
+std::int64_t available_pods(const json& o) {
+  return number(o, {"status", is_daemon_set(o) ? "numberAvailable" : "availableReplicas"});
+}
+std::int64_t updated_pods(const json& o) {
+  return number(o, {"status", is_daemon_set(o) ? "updatedNumberScheduled" : "updatedReplicas"},
+                has_revisions(o) ? 0 : made_pods(o));
+}
 
 std::string how_many(const json& o) {
   return "has " + std::to_string(available_pods(o)) + " of " + std::to_string(wanted_pods(o))
@@ -29,7 +44,10 @@ std::string how_many(const json& o) {
 }
 
 /// Why no pods can be made: of the object, or of a ReplicaSet that it controls.
+/// A condition, or an event where the kind has no such condition.
 const json* failure_of(const facts& f, const json& o) {
+  if (has_revisions(o))
+    return made_pods(o) < wanted_pods(o) ? refused_creation(f, o) : nullptr;
   if (const auto* c = condition(o, "ReplicaFailure"))
     return c;
   for (const auto* set : sets_of(f, o))
@@ -49,14 +67,13 @@ constexpr std::string_view of_account = "service account";
 
 finding cannot_create(const facts& f, const json& o, const json& c, std::string because) {
   return {.says = how_many(o) + ": no more can be made" + std::move(because),
-          .evidence = {said(f, c)},
+          .evidence = {has_revisions(o) ? told(f, c) : said(f, c)},
           .change = {}};
 }
 
 bool is_complete(const json& o) {
   auto wanted = wanted_pods(o);
-  return available_pods(o) >= wanted && number(o, {"status", "replicas"}) == wanted
-         && number(o, {"status", "updatedReplicas"}, wanted) == wanted;
+  return available_pods(o) >= wanted && made_pods(o) == wanted && updated_pods(o) == wanted;
 }
 
 } // namespace
@@ -78,6 +95,11 @@ std::vector<const json*> pods_of(const facts& f, const json& workload) {
       if (is_controlled_by(*pod, *set))
         out.push_back(pod);
   return out;
+}
+
+const json* refused_creation(const facts& f, const json& workload) {
+  const auto* last = event_of(f, workload, {"FailedCreate", "SuccessfulCreate"});
+  return last != nullptr && text(*last, {"reason"}) == "FailedCreate" ? last : nullptr;
 }
 
 std::optional<finding> workload_unseen(const facts& f, const json& o) {
@@ -153,6 +175,10 @@ std::optional<finding> workload_cannot_create(const facts& f, const json& o) {
     return std::nullopt;
   auto out = cannot_create(f, o, *c, "");
   out.change = {"change the template as the message says"};
+  if (says_any(text(*c, {"message"}), {"failed calling webhook"})) {
+    out.says += ": a webhook cannot be called";
+    out.change = {"bring its server back, or edit its webhook configuration (docs/webhooks.md)"};
+  }
   return out;
 }
 
@@ -175,7 +201,8 @@ std::optional<finding> workload_pods(const facts& f, const json& o) {
 std::optional<finding> workload_settles(const facts& f, const json& o) {
   auto least = number(o, {"spec", "minReadySeconds"});
   if (least == 0 || available_pods(o) >= wanted_pods(o)
-      || number(o, {"status", "readyReplicas"}) <= available_pods(o))
+      || number(o, {"status", is_daemon_set(o) ? "numberReady" : "readyReplicas"})
+           <= available_pods(o))
     return std::nullopt;
   finding out{.says = how_many(o) + ": the others are ready, and count only after "
                       + std::to_string(least) + " s without a failure",
@@ -187,7 +214,7 @@ std::optional<finding> workload_settles(const facts& f, const json& o) {
 
 std::optional<finding> workload_replaced(const facts&, const json& o) {
   const auto* owner = controller_of(o);
-  if (owner == nullptr || wanted_pods(o) != 0)
+  if (owner == nullptr || has_revisions(o) || wanted_pods(o) != 0)
     return std::nullopt;
   auto name = text(*owner, {"name"});
   return finding{.says = "has no pods because it is an older revision of " + text(*owner, {"kind"})
@@ -201,18 +228,33 @@ std::optional<finding> workload_replaced(const facts&, const json& o) {
 std::optional<finding> workload_empty(const facts& f, const json& o) {
   if (wanted_pods(o) != 0)
     return std::nullopt;
+  if (is_daemon_set(o))
+    return finding{.says = "has no pods because its template fits no node",
+                   .evidence = {"status.desiredNumberScheduled: 0"},
+                   .change = {"compare its nodeSelector, node affinity and tolerations with the "
+                              "labels and taints of the nodes"}};
   return finding{.says = "has no pods because none are asked for",
                  .evidence = {"spec.replicas: 0" + by_whom(f, o, "spec.replicas")},
                  .change = {"kubectl scale " + lower(text(o, {"kind"})) + "/" + name_of(o) + " -n "
                             + namespace_of(o) + " --replicas=1"}};
 }
 
+std::optional<finding> workload_held_back(const facts& f, const json& o) {
+  const auto& strategy = at(o, {"spec", "updateStrategy"});
+  bool by_hand = text(strategy, {"type"}) == "OnDelete";
+  auto old = made_pods(o) - updated_pods(o);
+  if (old <= 0 || (!by_hand && old > number(strategy, {"rollingUpdate", "partition"})))
+    return std::nullopt;
+  return finding{
+    .says = "keeps " + counted(static_cast<std::size_t>(old), "pod") + " at an older revision",
+    .evidence = {"spec.updateStrategy: " + strategy.dump() + by_whom(f, o, "spec.updateStrategy")},
+    .change = {by_hand ? "delete the pods that are to be updated" : "lower the partition"}};
+}
+
 std::optional<finding> workload_moves(const facts& f, const json& o) {
   if (is_complete(o))
     return std::nullopt;
-  finding out{.says = how_many(o) + " and is on its way: "
-                      + std::to_string(
-                        number(o, {"status", "updatedReplicas"}, number(o, {"status", "replicas"})))
+  finding out{.says = how_many(o) + " and is on its way: " + std::to_string(updated_pods(o))
                       + " are of the newest revision",
               .evidence = {},
               .change = {"nothing yet: kubectl rollout status " + lower(text(o, {"kind"})) + "/"

@@ -9,5 +9,7 @@ namespace troupe::why {
 std::vector<const json*> sets_of(const facts& f, const json& deployment);
 /// Its pods, those of the newest revision first.
 std::vector<const json*> pods_of(const facts& f, const json& workload);
+/// The event that says why its latest creation was refused; null: it was not.
+const json* refused_creation(const facts& f, const json& workload);
 
 } // namespace troupe::why

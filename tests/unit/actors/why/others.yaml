@@ -150,11 +150,11 @@
   objects: [{kind: ConfigMap, name: a, deleted: -100, finalizers: [x.io/y]}]
   situation: object-held
   says: [x.io/y]
-- rule: a StatefulSet does nothing here
-  why: sts/db
-  objects: [{kind: StatefulSet, name: db}]
+- rule: a NetworkPolicy does nothing here
+  why: netpol/db
+  objects: [{kind: NetworkPolicy, name: db}]
   situation: object-idle
-  says: [no controller makes its pods]
+  says: [all traffic is let through]
 - rule: a budget allows no eviction
   why: pdb/web
   objects: [{kind: PodDisruptionBudget, name: web, status: {disruptionsAllowed: 0, currentHealthy: 2,

@@ -114,3 +114,90 @@
       availableReplicas: 1}}]
   situation: workload-fine
   says: [has all of its 1 pod]
+- rule: a StatefulSet's pod is refused
+  why: sts/db
+  objects:
+  - {kind: StatefulSet, name: db}
+  - {event: FailedCreate, about: StatefulSet/db, message: "exceeded quota: small"}
+  situation: workload-quota
+  says: ["exceeded quota: small"]
+- rule: a partition keeps old pods
+  why: sts/db
+  objects:
+  - {kind: StatefulSet, name: db, spec: {replicas: 3, updateStrategy: {rollingUpdate: {partition: 2}}},
+     status: {replicas: 3, availableReplicas: 3, updatedReplicas: 1}}
+  situation: workload-held-back
+  says: [keeps 2 pods at an older revision, lower the partition]
+- rule: a DaemonSet fits no node
+  why: ds/agent
+  objects: [{kind: DaemonSet, name: agent}]
+  situation: workload-empty
+  says: [fits no node]
+- rule: a DaemonSet is everywhere
+  why: ds/agent
+  objects:
+  - {kind: DaemonSet, name: agent,
+     status: {desiredNumberScheduled: 2, currentNumberScheduled: 2, numberAvailable: 2, updatedNumberScheduled: 2}}
+  situation: workload-fine
+  says: [all of its 2 pods]
+- rule: a Job is held
+  why: job/j
+  objects: [{kind: Job, name: j, deleted: 0, finalizers: [example.com/queue]}]
+  situation: job-held
+  says: [example.com/queue]
+- rule: a Job has failed
+  why: job/j
+  objects:
+  - {kind: Job, name: j, status: {conditions: [{type: Failed, status: "True", message: too often}]}}
+  - &failed_worker
+    {kind: Pod, name: j-1, owner: Job/j, spec: {nodeName: n1, restartPolicy: Never},
+     status: {phase: Failed, containerStatuses: [{name: main, state: {terminated: {exitCode: 7}}}]}}
+  situation: job-failed
+  says: ["has failed: too often", exit code 7]
+- rule: a Job pauses after a failure
+  why: job/j
+  objects: [{kind: Job, name: j, status: {failed: 1}}, *failed_worker]
+  situation: job-pods
+  says: [0 of 1 completions, exit code 7, the pause after a failure]
+- rule: a Job is suspended
+  why: job/j
+  objects: [{kind: Job, name: j, spec: {suspend: true}}]
+  situation: job-suspended
+  says: [kubectl patch job/j]
+- rule: a Job's pod is refused
+  why: job/j
+  objects: [{kind: Job, name: j}, {event: FailedCreate, about: Job/j, message: violates PodSecurity}]
+  situation: job-cannot-create
+  says: [violates PodSecurity]
+- rule: a Job runs
+  why: job/j
+  objects: [{kind: Job, name: j, spec: {completions: 5}, status: {succeeded: 2, active: 1}}]
+  situation: job-state
+  says: [2 of 5 completions and 1 active pod]
+- rule: a CronJob is held
+  why: cj/c
+  objects: [{kind: CronJob, name: c, deleted: 0, finalizers: [example.com/queue], spec: {schedule: "@daily"}}]
+  situation: cron-held
+  says: [example.com/queue]
+- rule: a CronJob is suspended
+  why: cj/c
+  objects: [{kind: CronJob, name: c, spec: {schedule: "@daily", suspend: true}}]
+  situation: cron-suspended
+  says: [kubectl patch cronjob/c]
+- rule: a CronJob's day never comes
+  why: cj/c
+  objects: [{kind: CronJob, name: c, spec: {schedule: "0 0 30 2 *"}}]
+  situation: cron-never
+  says: [no such day]
+- rule: a CronJob's last Job still runs
+  why: cj/c
+  objects:
+  - {kind: CronJob, name: c, age: 600, spec: {schedule: "* * * * *", concurrencyPolicy: Forbid},
+     status: {active: [{name: c-1}]}}
+  situation: cron-overdue
+  says: [Job c-1 still runs]
+- rule: a CronJob waits for its time
+  why: cj/c
+  objects: [{kind: CronJob, name: c, spec: {schedule: "@daily", timeZone: Asia/Tokyo}}]
+  situation: cron-waits
+  says: ["runs next at 2026-01-01T15:00:00Z"]
