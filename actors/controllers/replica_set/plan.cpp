@@ -252,7 +252,10 @@ control::actions plan(const observed& o) {
   note_trouble(o, missing, now.conditions);
   // The status is that of before: `replicas` at an observedGeneration is what there was when the
   // generation was first acted on, so spec and status together bound the pods from above.
-  report(o, now, out);
+  // A new set's first pods do not wait for it: without an observedGeneration it bounds nothing.
+  bool is_new = o.set.status.observed_generation == 0 && !o.trouble && !o.set.meta.deleted;
+  if (!is_new)
+    report(o, now, out);
   if (o.set.meta.deleted)
     return out;
   if (o.trouble && missing != 0)
@@ -265,6 +268,8 @@ control::actions plan(const observed& o) {
     create(o, missing, out);
   else if (missing < 0)
     give_up(o, mine, -missing, out);
+  if (is_new)
+    report(o, now, out);
   wait_for_available(o, mine, out);
   return out;
 }

@@ -20,6 +20,8 @@ constexpr duration when_behind = 20ms;   // before the cache is compared with th
 constexpr duration look_at_least = 1s;   // for parked keys whose patience may have ended
 constexpr std::size_t most_events = 256; // under way; what is said beyond them is not recorded
 constexpr duration turn = 10ms; // of planning; then the other actors of this thread have theirs
+constexpr duration long_plan = 2ms; // after one, its key lets news gather
+constexpr duration longest_gathering = 250ms;
 
 /// One write with what is said of it.
 struct step {
@@ -51,6 +53,7 @@ struct reconciler_state {
   std::set<std::string> confirmed;        // keys whose creations may be trusted to count right
   std::vector<registration::question> open_questions;
   registration::more_reads more; // what it reads besides the registration's own
+  std::map<std::string, instant> gathers; // by key: not planned before
   std::size_t performing = 0;
   std::size_t events = 0;
   // Times of the steady clock, as all that is measured here: the time of day may jump.
@@ -333,6 +336,23 @@ void ask_questions(pointer self) {
 
 // -- planning -------------------------------------------------------------------
 
+/// An owner of thousands of pods would be planned for each change of each. After a long plan a key
+/// waits three times as long, so it takes at most a quarter of the time.
+void note_effort(pointer self, const std::string& key, instant began) {
+  auto now = steady(self);
+  if (now - began > long_plan)
+    self->state.gathers[key] = now + std::min(3 * (now - began), longest_gathering);
+}
+
+/// True: the key has to wait, and will be due again.
+bool gathers_news(reconciler_state& s, const std::string& key, instant now) {
+  std::erase_if(s.gathers, [&](const auto& one) { return one.second <= now; });
+  auto found = s.gathers.find(key);
+  if (found != s.gathers.end())
+    s.queue.add_at(key, found->second);
+  return found != s.gathers.end();
+}
+
 void pump(pointer self) {
   auto& s = self->state;
   auto now = steady(self);
@@ -345,17 +365,19 @@ void pump(pointer self) {
     auto key = s.queue.next(now);
     if (!key)
       break;
-    if (!s.awaited.settled(*key, now)) {
+    if (!s.awaited.settled(*key, now) || gathers_news(s, *key, now)) {
       s.queue.park(*key);
       continue;
     }
     auto trouble = s.trouble.find(*key);
+    auto began = steady(self);
     auto plan = s.with.what.plan(
       s.known, *key,
       {.now = self->now(),
        .steady = now,
        .seed = s.random(),
        .trouble = trouble == s.trouble.end() ? std::nullopt : std::optional{trouble->second}});
+    note_effort(self, *key, began);
     if (!must_count(self, *key, plan))
       perform(self, *key, std::move(plan));
   }
