@@ -32,7 +32,7 @@ endforeach()
 # Masters with all they run, and nodes.
 add_executable(simulation_whole
   whole/main.cpp whole/scenario.cpp whole/master.cpp whole/nodes.cpp whole/facts.cpp whole/users.cpp
-  whole/rest.cpp whole/faults.cpp)
+  whole/rest.cpp whole/faults.cpp whole/tenants.cpp whole/workload_facts.cpp)
 troupe_unity(simulation_whole "")
 target_link_libraries(simulation_whole PRIVATE tests_seeds actors_main_master actors_kubelet
   runtime_fake nlohmann_json::nlohmann_json)

@@ -70,6 +70,7 @@ void facts::take(revision at, const std::string& key, const std::optional<std::s
     ++changes_;
     last_change_ = key;
   }
+  workloads_.take(key, o);
   if (k->plural == "pods")
     take_pod(at, key, o);
   else if (k->plural == "deployments")
@@ -191,6 +192,11 @@ const views::pod* facts::pod(const std::string& name) const {
   auto found =
     pods_.find(pipeline::key_of({.group = "", .plural = "pods", .ns = "default", .name = name}));
   return found == pods_.end() ? nullptr : &found->second;
+}
+
+bool facts::has_ended(const std::string& uid) const {
+  return std::any_of(pods_.begin(), pods_.end(),
+                     [&](const auto& p) { return p.second.meta.uid == uid && p.second.ended(); });
 }
 
 bool facts::has_service(const std::string& name) const {

@@ -8,6 +8,7 @@
 #include "config/api/views/service.hpp"
 #include "config/api/views/workload.hpp"
 #include "tests/simulation/checks.hpp"
+#include "tests/simulation/whole/workload_facts.hpp"
 
 namespace troupe::sim {
 
@@ -39,6 +40,8 @@ public:
   std::vector<std::string> living_pods() const;
   /// The uids of the pods bound to a node.
   std::vector<std::string> bound_to(const std::string& node) const;
+  /// Whether the pod with this uid is there and has ended.
+  bool has_ended(const std::string& uid) const;
 
 private:
   struct known_deployment {
@@ -61,6 +64,7 @@ private:
   const chronicle& past_;
   const cluster& of_;
   report& to_;
+  workload_facts workloads_{to_};
   revision seen_{};
   std::uint64_t taken_ = 0;
   std::uint64_t changes_ = 0;

@@ -34,8 +34,14 @@ fake::options runtime_of(cluster& c, std::size_t node, std::uint64_t life) {
   out.sandbox_start = 20ms;
   out.sandbox_stop = 10ms;
   out.pull = 100ms;
-  out.behave = [span](const runtime::container_config&, const runtime::sandbox_config&) {
-    return fake::behaviour{.start = span(5, 400), .on_term = span(0, 1500)};
+  out.behave = [span, random](const runtime::container_config& container,
+                              const runtime::sandbox_config&) {
+    fake::behaviour does{.start = span(5, 400), .on_term = span(0, 1500)};
+    if (container.name == "task") {
+      does.runs = span(10, 3000);
+      does.exit_code = random->chance(1, 8) ? 1 : 0;
+    }
+    return does;
   };
   out.address = [node, life](std::uint32_t nth) {
     return "10." + std::to_string(100 + node) + "." + std::to_string((life * 16 + nth / 250) % 250)
@@ -95,9 +101,12 @@ kernel::tree nodes::tree(std::size_t at, const std::shared_ptr<node_life>& l) {
   k.files = c_.world.make_pool(l->process, 2);
   k.probes = c_.world.make_pool(l->process, 4);
   k.runtime_name = "simulated";
-  k.driver = [with = runtime_of(c_, at, all_[at].lives),
+  k.driver = [this, with = runtime_of(c_, at, all_[at].lives),
               to = l->runtime](const engine::actor_time& time) {
-    *to = fake::make_driver({time.now, time.after}, with);
+    auto after = [this, time](duration span, std::function<void()> work) {
+      peeking_ ? work() : time.after(span, std::move(work));
+    };
+    *to = fake::make_driver({time.now, after}, with);
     return *to;
   };
   auto parts = kubelet::assemble(l->process, std::move(k));
@@ -170,6 +179,24 @@ bool nodes::kill_an_actor(std::size_t at) {
 void nodes::set_runtime_away(std::size_t at, bool away) {
   if (up(at) && *all_[at].now->runtime)
     (*all_[at].now->runtime)->set_away(away);
+}
+
+void nodes::check_identities() {
+  std::map<std::string, std::string> running; // uids by name
+  auto note = [&](const result<runtime::inventory>& there) {
+    if (!there)
+      return;
+    for (const auto& container : there->containers)
+      for (const auto& s : there->sandboxes)
+        if (container.state == runtime::container_state::running && s.id == container.sandbox_id
+            && running.emplace(s.pod.name, s.pod.uid).first->second != s.pod.uid)
+          c_.to.violation("two pods named " + s.pod.name + " run at once");
+  };
+  peeking_ = true;
+  for (const auto& n : all_)
+    if (n.now && *n.now->runtime)
+      (*n.now->runtime)->list(note);
+  peeking_ = false;
 }
 
 std::vector<std::string> nodes::sandboxes(std::size_t at) {

@@ -38,6 +38,8 @@ public:
   void set_runtime_away(std::size_t at, bool away);
   /// The uids of the pods that have a sandbox there. Lets time pass.
   std::vector<std::string> sandboxes(std::size_t at);
+  /// No two pods of one name have a running container at this moment, on whichever nodes.
+  void check_identities();
 
 private:
   struct one {
@@ -48,6 +50,7 @@ private:
   kernel::tree tree(std::size_t at, const std::shared_ptr<node_life>& l);
 
   cluster& c_;
+  bool peeking_ = false; // the runtimes answer within the call, past their actors
   std::vector<one> all_;
   std::vector<std::shared_ptr<node_life>> past_;
 };

@@ -56,9 +56,9 @@ std::string facts::restless_pod(const views::pod& p) const {
   if (p.phase != "Running" || !p.ready())
     return name + " on " + p.node + " is " + p.phase + (p.ready() ? "" : ", not ready");
   const auto* owner = p.meta.controller();
-  if (owner && std::none_of(sets_.begin(), sets_.end(), [&](const auto& s) {
-        return s.second.meta.uid == owner->uid;
-      }))
+  if (owner && owner->kind == "ReplicaSet"
+      && std::none_of(sets_.begin(), sets_.end(),
+                      [&](const auto& s) { return s.second.meta.uid == owner->uid; }))
     return name + " is an orphan: its owner " + owner->name + " is gone";
   return {};
 }
@@ -130,7 +130,7 @@ std::string facts::unrest() const {
     if (auto of = slice.meta.labels.find("kubernetes.io/service-name");
         of != slice.meta.labels.end() && !has_service(of->second))
       return "EndpointSlice " + slice.meta.name + " is an orphan: " + of->second + " is gone";
-  return {};
+  return workloads_.unrest();
 }
 
 } // namespace troupe::sim

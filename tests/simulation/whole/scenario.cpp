@@ -1,6 +1,7 @@
 #include "tests/simulation/whole/scenario.hpp"
 
 #include "tests/simulation/whole/faults.hpp"
+#include "tests/simulation/whole/tenants.hpp"
 #include "tests/simulation/whole/users.hpp"
 
 #include <algorithm>
@@ -35,6 +36,7 @@ struct run_of {
   void look() {
     past.look();
     known.look();
+    hollow.check_identities();
     c.world.after(look_every, [this] { look(); });
   }
 
@@ -42,6 +44,7 @@ struct run_of {
     if (!rests(warm_up, 1s))
       out.violation("the cluster does not come up: " + known.unrest());
     who.emplace(c, known, c.with.clients);
+    others.emplace(c);
     wrong.emplace(c);
     wrong_nodes.emplace(c, hollow);
   }
@@ -77,6 +80,7 @@ struct run_of {
     wrong->heal();
     wrong_nodes->heal();
     who->stop();
+    others->stop();
     if (!c.world.run_until([&] { return who->idle(); }, 40s))
       out.violation("requests never end");
     auto before = c.world.now();
@@ -112,6 +116,7 @@ struct run_of {
       std::sort(there.begin(), there.end());
       // An earlier sandbox stays with the container whose log is the previous one.
       there.erase(std::unique(there.begin(), there.end()), there.end());
+      std::erase_if(there, [&](const auto& uid) { return known.has_ended(uid); });
       if (there != known.bound_to(hollow.name(i)))
         out.violation("the runtime of " + hollow.name(i) + " has sandboxes of "
                       + std::to_string(there.size()) + " pods, and there are "
@@ -137,6 +142,7 @@ struct run_of {
   facts known;
   nodes hollow;
   std::optional<users> who;
+  std::optional<tenants> others;
   std::optional<faults> wrong;
   std::optional<node_faults> wrong_nodes;
 };
