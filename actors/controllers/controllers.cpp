@@ -1,5 +1,6 @@
 #include "actors/controllers/controllers.hpp"
 
+#include "actors/controllers/recorder.hpp"
 #include "actors/controllers/shell/reconciler.hpp"
 #include "config/settings/master.hpp"
 
@@ -29,7 +30,8 @@ bool runs(const row& r, const selection& chosen) {
 }
 
 kernel::spawned start(const kernel::place& at, const row& r, const dependencies& with) {
-  auto what = r.make(with);
+  auto recorded = recorder_at(at);
+  auto what = recorded ? recorded->make(with, nullptr) : r.make(with);
   // Whole states of large clusters come as many tells at once.
   auto place = at.with_mailbox(8192);
   if (what.actor)

@@ -82,14 +82,16 @@ public:
     frame_.of = &self.process().tracer();
     frame_.writing = &r;
     trace::this_thread() = {.cause = r.id, .handling = &frame_};
+    self.inside_->work.begin(r);
   }
   handling(const handling&) = delete;
   handling& operator=(const handling&) = delete;
   ~handling() {
     trace::this_thread() = before_;
+    record_.ended = stamp(self_.process());
+    self_.inside_->work.end(record_);
     if (!keep)
       return;
-    record_.ended = stamp(self_.process());
     auto& ring = *self_.inside_->ring;
     for (auto cause : frame_.also) // first: who sees the message has all of it
       ring.write({.id = record_.id, .cause = cause, .what = trace::record::kind::also});
@@ -110,6 +112,7 @@ actor_core::actor_core(caf::scheduled_actor& self, const kernel::place& at,
                        std::vector<detail::object_probe> probes)
     : self_(&self), place_(at), inside_(std::make_unique<inside>()) {
   inside_->probes = std::move(probes);
+  inside_->unchecked = at.mailbox;
   inside_->ring = &process().tracer().inside();
   inside_->path = inside_->ring->enter(path());
   process().inside().enter(*this, caf::weak_actor_ptr{self.ctrl()});
@@ -201,8 +204,10 @@ bool actor_core::admit(caf::mailbox_element_ptr& message) {
   if (!process().alive() && !is_exit(*message))
     return false;
   auto waiting = in.waiting.load(std::memory_order_relaxed);
-  if (waiting >= place_.mailbox) [[unlikely]] {
-    auto ask = message->mid.is_request();
+  if (waiting >= in.unchecked.load(std::memory_order_relaxed)) [[unlikely]] {
+    if (auto tapped = in.divert(message, process()); tapped != tapping::none)
+      return tapped == tapping::passed;
+    auto ask = message->mid.is_request() && waiting >= place_.mailbox;
     if (ask || (waiting >= place_.mailbox * tells_per_ask && is_tell(*message))) {
       refuse(*message, {.reason = reason::too_many_requests,
                         .message = "the mailbox of " + path() + " is full",
@@ -316,12 +321,8 @@ caf::invoke_message_result actor_core::dispatch(caf::mailbox_element& message,
     expire_asks();
     return caf::invoke_message_result::consumed;
   }
-  if (auto* seen_by = process().inside().witness) [[unlikely]] {
-    auto* frame = trace::this_thread().handling;
-    auto sender =
-      frame && frame->writing ? inside_->ring->path(frame->writing->sender) : std::string{};
-    seen_by->handled(process().name(), path(), type.rtti ? type.rtti->name() : "", sender);
-  }
+  if (inside_->watched.load(std::memory_order_relaxed)) [[unlikely]]
+    inside_->show(*this, message);
   if (message.mid.is_response())
     if (auto callback = inside_->close(message.mid.integer_value())) {
       self_->current_mailbox_element(&message);
@@ -333,6 +334,36 @@ caf::invoke_message_result actor_core::dispatch(caf::mailbox_element& message,
       return caf::invoke_message_result::consumed;
     }
   return consume(*this, message);
+}
+
+void actor_core::inside::show(const actor_core& self, const caf::mailbox_element& message) const {
+  const auto* frame = trace::this_thread().handling;
+  const auto* r = frame ? frame->writing : nullptr;
+  if (auto* seen_by = self.process().inside().witness) {
+    const auto* type = mark_of(message).rtti;
+    seen_by->handled(self.process().name(), self.path(), type ? type->name() : "",
+                     r ? ring->path(r->sender) : std::string{});
+  }
+  if (auto who = listener_of(self.process(), self.path()))
+    who->hears(envelope_of(self, message, r ? r->cause : cause_id{}, r ? r->sender : 0),
+               message.content());
+}
+
+envelope actor_core::inside::envelope_of(const actor_core& self,
+                                         const caf::mailbox_element& message, cause_id cause,
+                                         trace::path_id sender) const {
+  auto type = mark_of(message);
+  envelope out{.type = trace::name_of(type), .sender = ring->path(sender), .cause = cause};
+  if (message.mid.is_response())
+    out.kind = message_kind::answer;
+  else if (message.mid.is_request())
+    out.kind = message_kind::ask;
+  else if (!type.rtti || type.rtti == &typeid(deadline_tick) || message.sender == self.address())
+    out.kind = message_kind::own;
+  for (const auto& probe : probes)
+    if (type.rtti && *probe.type == *type.rtti)
+      out.object = probe.object(message.content().get(0));
+  return out;
 }
 
 // -- open asks -----------------------------------------------------------------------------------

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/kernel/actor.hpp"
+#include "actors/kernel/debug/tap.hpp"
 #include "actors/kernel/trace/trace_ring.hpp"
 
 #include <caf/actor_clock.hpp>
@@ -45,6 +46,34 @@ private:
   std::size_t count_ = 0;
 };
 
+/// An actor's time, in ns. Written by the actor alone.
+struct work_times {
+  std::atomic<std::int64_t> worked{0};
+  std::atomic<std::int64_t> waited{0};
+  std::atomic<std::int64_t> since{0}; // of the message at hand; 0: none
+  std::atomic<const std::type_info*> type{nullptr};
+
+  void begin(const trace::record& r) {
+    since.store(r.started, std::memory_order_relaxed);
+    type.store(r.type.rtti, std::memory_order_relaxed);
+  }
+  void end(const trace::record& r) {
+    constexpr auto relaxed = std::memory_order_relaxed;
+    since.store(0, relaxed);
+    worked.store(worked.load(relaxed) + (r.ended - r.started), relaxed);
+    if (r.enqueued != 0)
+      waited.store(waited.load(relaxed) + (r.started - r.enqueued), relaxed);
+  }
+};
+
+/// Where messages go while an actor has a tap.
+struct diversion {
+  std::function<void()> wake;
+  std::vector<caught_message> caught;
+  bool leaving = false;
+};
+enum class tapping : std::uint8_t { none, caught, passed };
+
 struct actor_core::inside {
   using time_point = caf::actor_clock::time_point;
   struct open_ask {
@@ -58,15 +87,27 @@ struct actor_core::inside {
   std::atomic<std::uint64_t> waiting{0};
   std::atomic<std::uint64_t> handled{0};
   std::atomic<bool> ended{false};
+  std::atomic<bool> watched{false}; // by a witness or a listener
+  /// While fewer wait, a message enters without a closer look: the mailbox's limit; 0 with a tap.
+  std::atomic<std::uint64_t> unchecked{0};
 
-  spin_lock lock; // notes and timers: senders and the actor
+  spin_lock lock; // notes, timers and the tap: senders and the actor
   note_queue notes;
   std::unordered_map<const caf::mailbox_element*, cause_id> timers; // under way, with their causes
+  std::shared_ptr<diversion> tapped;                                // null: no tap
 
   // Only the actor itself.
+  work_times work;
   std::unordered_map<std::uint64_t, open_ask> asks; // by response id
   std::set<std::pair<time_point, std::uint64_t>> deadlines;
   time_point armed = time_point::max(); // when the next deadline_tick comes
+
+  /// Hands a message to the tap, if there is one and it does not come from there.
+  tapping divert(caf::mailbox_element_ptr& message, kernel::process& in);
+  envelope envelope_of(const actor_core& self, const caf::mailbox_element& message, cause_id cause,
+                       trace::path_id sender) const;
+  /// Tells those who watch of the message at hand.
+  void show(const actor_core& self, const caf::mailbox_element& message) const;
 
   /// Opens an ask; true when a tick has to be scheduled at its deadline.
   bool open(std::uint64_t response, time_point due);

@@ -38,9 +38,15 @@ void end(const caf::weak_actor_ptr& address) {
 
 } // namespace
 
-void process::registry::enter(const actor_core& core, caf::weak_actor_ptr address) {
+void process::registry::enter(actor_core& core, caf::weak_actor_ptr address) {
   std::lock_guard lock{mutex};
   actors.emplace(core.path(), entry{&core, std::move(address)});
+  core.inside_->watched = witness || listeners.contains(core.path());
+  if (core.place().incarnation == 1 || actors.count(core.path()) > 1) // a scope shares its place
+    return;
+  restarts.push_back({core.path(), core.now(), core.place().last_death});
+  if (restarts.size() > restarts_kept)
+    restarts.pop_front();
 }
 
 void process::registry::leave(const actor_core& core) {

@@ -12,6 +12,7 @@ command up_command(options&), down_command(options&), image_command(options&), m
   node_command(options&), token_create_command(options&), version_command(options&), convert_command(options&),
   member_list_command(options&), member_remove_command(options&), member_recover_command(options&),
   member_add_command(options&), snapshot_save_command(options&), snapshot_restore_command(options&),
+  top_command(options&), debug_command(options&), record_command(options&), replay_command(options&),
   status_command(options&), kill_command(options&), trace_command(options&), bench_command(options&),
   why_command(options&), balancer_command(options&), enter_command(options&);
 // clang-format on
@@ -55,6 +56,10 @@ inline constexpr subcommand subcommands[] = {
   {"status", status_command, "masters, leader, nodes, actors"},
   {"kill", kill_command,
    "kill an actor (PROCESS/PATH) or a process (power-off of it and all inside)"},
+  {"top", top_command, "the actors of all processes, live: who is busy, slow or stuck"},
+  {"debug", debug_command, "pause and step an actor; drop, delay, duplicate or inject a message"},
+  {"record", record_command, "keep an actor's state and whole messages for a while, in a file"},
+  {"replay", replay_command, "run a recorded controller again, without a cluster"},
   {"trace", trace_command, "the messages between actors, of one object or all"},
   {"why", why_command,
    "why an object is as it is: a pod pending, a Service without endpoints, a field's value"},

@@ -16,7 +16,8 @@ namespace troupe::front {
 namespace {
 
 constexpr duration health_deadline = 1s;
-constexpr std::string_view audited_page = "/troupe/trace";
+constexpr std::string_view audited_pages[] = {"/troupe/trace", "/troupe/why", "/troupe/debug/",
+                                              "/troupe/kill"};
 
 bool in_group(const api::user& who, std::string_view group) {
   return std::find(who.groups.begin(), who.groups.end(), group) != who.groups.end();
@@ -69,7 +70,7 @@ void judge_path(pointer self, api::request asks, std::function<void(result<clien
     .then([then = std::move(then)](result<client::called> r) { then(std::move(r)); });
 }
 
-/// The audit log says who read the trace, which tells of everybody's requests.
+/// The audit log says who read the trace, which tells of everybody's requests, and who debugged.
 observed_ptr noted(pointer self, const http::request& what, api::request& asks) {
   auto from = origin_of(what);
   if (from.id.empty())
@@ -84,7 +85,9 @@ void serve_page(pointer self, const page_entry& page, http::request what, const 
     return to.answer(http::failure_response(shown.error()));
   auto runs = shown->token.empty() && !shown->as && runs_cluster(who);
   auto asks = path_request(what, who, std::move(*shown));
-  auto seen = page.prefix == audited_page ? noted(self, what, asks) : nullptr;
+  auto audited =
+    std::ranges::any_of(audited_pages, [&](auto path) { return what.target.starts_with(path); });
+  auto seen = audited ? noted(self, what, asks) : nullptr;
   if (page.anonymous || runs) {
     if (asks.trail) {
       asks.trail->real = who;

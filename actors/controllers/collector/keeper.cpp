@@ -2,6 +2,7 @@
 
 #include "actors/controllers/collector/custom.hpp"
 #include "actors/controllers/custom_kinds/definition.hpp"
+#include "actors/controllers/recorder.hpp"
 #include "actors/controllers/registrations.hpp"
 #include "actors/controllers/shell/reconciler.hpp"
 #include "actors/kernel/actor.hpp"
@@ -39,10 +40,13 @@ using pointer = kernel::self_ptr<keeper_actor, keeper_state>;
 kernel::child collector_child(pointer self) {
   const auto& with = self->state.with;
   return {.name = "graph", .spawn = [with, custom = self->state.told_of](const kernel::place& at) {
+            auto recorded = control::recorder_at(at);
+            auto what = recorded ? recorded->make({.catalog = with.catalog}, custom)
+                                 : control::collector_controller(
+                                   *with.catalog, control::collectable(*with.catalog), custom);
             // Whole states of large clusters come as many tells at once.
             return control::spawn_reconciler(
-              at.with_mailbox(8192), {.what = control::collector_controller(
-                                        *with.catalog, control::collectable(*with.catalog), custom),
+              at.with_mailbox(8192), {.what = std::move(what),
                                       .informers = with.informers,
                                       .api = with.api,
                                       .user = with.user});

@@ -50,6 +50,7 @@ struct reconciler_state {
   random_source random;
   std::map<resource, revision> told;
   std::map<std::string, failure> trouble; // by key
+  std::map<std::string, cause_id> causes; // of keys that are due: the last message that made them
   std::set<std::string> confirmed;        // keys whose creations may be trusted to count right
   std::vector<registration::question> open_questions;
   registration::more_reads more; // what it reads besides the registration's own
@@ -132,6 +133,8 @@ void finish(pointer self, const performance_ptr& p) {
   auto& s = self->state;
   --s.performing;
   s.awaited.performed(p->key);
+  if (p->failed)
+    s.causes.try_emplace(p->key, kernel::trace::current_cause());
   if (!p->failed) {
     s.trouble.erase(p->key);
     s.queue.done(p->key);
@@ -259,6 +262,9 @@ bool must_count(pointer self, const std::string& key, const actions& plan) {
       --h.performing;
       if (auto from = answer ? trusted_from(h.known, *which, answer->answer) : std::nullopt) {
         h.awaited.expect(key, which->of, *from, steady(self));
+      h.causes.try_emplace(key, kernel::trace::current_cause());
+      if (answer && !failure_of(answer->answer)
+          && all_known(h.known, which->of, which->ns, answer->answer)) {
         h.confirmed.insert(key);
         h.queue.done(key);
         h.queue.add(key);
@@ -356,6 +362,7 @@ bool gathers_news(reconciler_state& s, const std::string& key, instant now) {
 void pump(pointer self) {
   auto& s = self->state;
   auto now = steady(self);
+  cause_id named{}; // last, as a cause of this message: many keys have the same
   while (s.known.complete() && s.performing < s.with.at_once && self->fence()) {
     if (steady(self) - now > turn) {
       if (!std::exchange(s.rests, true))
@@ -369,6 +376,9 @@ void pump(pointer self) {
       s.queue.park(*key);
       continue;
     }
+    if (auto why = s.causes.extract(*key); why && why.mapped() != named
+                                           && why.mapped() != kernel::trace::current_cause())
+      kernel::trace::also_caused_by(named = why.mapped());
     auto trouble = s.trouble.find(*key);
     auto began = steady(self);
     auto plan = s.with.what.plan(
@@ -409,8 +419,10 @@ void learn(pointer self, const client::informed::news& news) {
   }
   s.told[*of] = news.upto;
   s.awaited.seen(*of, news.upto);
-  for (const auto& key : concerned)
+  for (const auto& key : concerned) {
     s.queue.add(key);
+    s.causes[key] = kernel::trace::current_cause();
+  }
   s.queue.unpark();
   pump(self);
 }

@@ -160,9 +160,8 @@ result<void> cluster_client::stream(const up::process_state& of, const std::stri
 }
 
 result<json> cluster_client::ask(const std::string& host, std::uint16_t port, std::string method,
-                                 const std::string& target, duration deadline) {
-  http::request what{
-    .method = std::move(method), .target = target, .fields = {}, .body = {}, .from = {}};
+                                 const std::string& target, duration deadline, std::string body) {
+  http::request what{.method = std::move(method), .target = target, .body = std::move(body)};
   if (!token_.empty() && host == host_ && port == port_)
     what.fields.add("Authorization", "Bearer " + token_);
   OR_RETURN(auto answer, client_of(host, port)->ask(std::move(what), deadline));
@@ -186,6 +185,11 @@ result<json> cluster_client::post(const up::process_state& of, const std::string
 
 result<json> cluster_client::api(const std::string& target, duration deadline) {
   return ask(host_, port_, "GET", target, deadline);
+}
+
+result<json> cluster_client::api_post(const std::string& target, std::string body,
+                                      duration deadline) {
+  return ask(host_, port_, "POST", target, deadline, std::move(body));
 }
 
 } // namespace troupe::program

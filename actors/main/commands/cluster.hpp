@@ -37,11 +37,12 @@ public:
                       const std::function<bool(std::string_view)>& take, duration silent);
   /// Asks the API at the kubeconfig's address.
   result<nlohmann::json> api(const std::string& target, duration deadline = 2s);
+  result<nlohmann::json> api_post(const std::string& target, std::string body, duration deadline);
 
 private:
   std::shared_ptr<http::client> client_of(const std::string& host, std::uint16_t port);
   result<nlohmann::json> ask(const std::string& host, std::uint16_t port, std::string method,
-                             const std::string& target, duration deadline);
+                             const std::string& target, duration deadline, std::string body = {});
 
   result<void> discover();
   result<void> reach(const kubeconfig::access& as);

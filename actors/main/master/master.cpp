@@ -7,6 +7,8 @@
 #include "actors/api/http/mapping.hpp"
 #include "actors/api/outbound/clients.hpp"
 #include "actors/api/worker/timed_admission.hpp"
+#include "actors/debug/gateway.hpp"
+#include "actors/debug/order.hpp"
 #include "actors/main/join/door.hpp"
 #include "actors/main/master/backups.hpp"
 #include "actors/main/master/etcd_store.hpp"
@@ -100,6 +102,7 @@ private:
   void use(const std::string& name, const pki::credential& now);
   kernel::child members();
   kernel::child backups();
+  void add_debugger(kernel::tree& to);
   std::vector<front::page_entry> pages();
   trace_of_all_dependencies trace_everywhere();
   std::vector<join::known_member> known_members();
@@ -125,6 +128,7 @@ private:
   kernel::stable<join::door_actor> door_;
   kernel::stable<renewal::renewer_actor> renewer_;
   kernel::stable<members_page_actor> members_;
+  kernel::stable<debug::gateway_actor> debug_{host_.process()};
   kernel::stable<backup_page_actor> backups_;
   kernel::stable<trace_reader_actor> trace_;
   std::shared_ptr<kernel::blocking_pool> reader_ = kernel::make_blocking_pool("reader", 1);
@@ -189,6 +193,12 @@ std::vector<front::page_entry> master::pages() {
     });
   out.insert(out.begin(), {.prefix = join::path, .anonymous = true, .serve = knock});
   out.insert(out.begin(), why_page(trace_everywhere()));
+  auto debug = [gateway = debug_.handle()](const http::request& what, const api::user&,
+                                           const http::responder& to) {
+    kernel::tell(gateway, debug::requested{std::make_shared<const http::request>(what), to});
+  };
+  for (auto prefix : {debug::actors_path, debug::debug_prefix})
+    out.insert(out.begin(), {.prefix = std::string{prefix}, .anonymous = false, .serve = debug});
   auto of_members = members_pages(members_.handle());
   out.insert(out.begin(), of_members.begin(), of_members.end());
   out.insert(out.begin(), backup_page(backups_.handle()));
@@ -286,6 +296,13 @@ kernel::child master::members() {
   return {.name = "members",
           .spawn = [replica](const kernel::place& at) { return spawn_members_page(at, replica); },
           .slot = members_.slot()};
+}
+
+void master::add_debugger(kernel::tree& to) {
+  auto leadership = [note = leadership_] { return note->get(); };
+  auto replica = caf::actor_cast<storage::peer_actor>(wires_.replica.slot().address());
+  to.children.push_back(debug::gateway_child({&host_.links(), replica, leadership}, debug_));
+  to.children.push_back(debug::agent_child(host_.process(), host_.links(), leadership));
 }
 
 kernel::child master::backups() {
@@ -460,6 +477,7 @@ void master::leave(caf::actor_system& system) {
 
 result<int> master::run() {
   OR_RETURN(auto t, tree());
+  add_debugger(t);
   offer_portals(host_.links(), wires_);
   host_.links().offer(renewal::portal_of(renewer_.handle()));
   host_.links().offer(portal_of(trace_.handle()));

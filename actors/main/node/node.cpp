@@ -4,6 +4,7 @@
 #include "actors/api/http/mapping.hpp"
 #include "actors/client/failover.hpp"
 #include "actors/client/types.hpp"
+#include "actors/debug/agent.hpp"
 #include "actors/kernel/elastic_pool.hpp"
 #include "actors/kubelet/kubelet.hpp"
 #include "actors/kubelet/server/gate.hpp"
@@ -396,6 +397,7 @@ result<int> node::run() {
   OR_RETURN(masters_, node_masters::start(with_, secrets_.ca_pem, host_.links()));
   CHECK_RETURN(start_https());
   OR_RETURN(auto t, tree());
+  t.children.push_back(debug::agent_child(host_.process(), host_.links()));
   auto code = host_.run(std::move(t));
   https_->stop(1s);
   network_pool_.reset(); // waits for the work under way

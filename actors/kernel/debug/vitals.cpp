@@ -1,0 +1,58 @@
+#include "actors/kernel/debug/vitals.hpp"
+
+#include "actors/kernel/actor_inside.hpp"
+#include "actors/kernel/process_registry.hpp"
+
+namespace troupe::kernel {
+
+std::vector<vitals> vitals_of(const process& of) {
+  constexpr auto relaxed = std::memory_order_relaxed;
+  auto& registry = of.inside();
+  auto now = of.now().time_since_epoch();
+  std::vector<vitals> out;
+  std::lock_guard lock{registry.mutex};
+  for (const auto& [path, entry] : registry.actors) {
+    auto status = process::registry::status(entry);
+    const auto& work = process::registry::inside_of(*entry.core).work;
+    vitals one{.path = path,
+               .id = entry.address->id(),
+               .restarts = status.restarts,
+               .last_death = std::move(status.last_death),
+               .waiting = status.mailbox,
+               .messages = status.messages,
+               .worked = duration{work.worked.load(relaxed)},
+               .waited = duration{work.waited.load(relaxed)}};
+    if (auto since = work.since.load(relaxed); since != 0) {
+      const auto* type = work.type.load(relaxed);
+      one.at_hand = type ? trace::name_of({.rtti = type}) : "a signal";
+      one.at_hand_for = std::max(now - duration{since}, duration{});
+    }
+    out.push_back(std::move(one));
+  }
+  return out;
+}
+
+std::vector<restart_note> restarts_of(const process& of) {
+  std::lock_guard lock{of.inside().mutex};
+  return {of.inside().restarts.begin(), of.inside().restarts.end()};
+}
+
+std::vector<duration> recent_times(process& of, std::string_view type, std::uint64_t records) {
+  const auto& ring = of.tracer().inside();
+  std::unordered_map<const std::type_info*, bool> meant; // naming a type is what costs
+  std::vector<duration> out;
+  auto end = ring.end();
+  trace::record r;
+  for (auto at = std::max(ring.begin(), end - std::min(end, records)); at < end; ++at) {
+    if (!ring.read(at, r) || r.what != trace::record::kind::message || !r.type.rtti)
+      continue;
+    auto [known, fresh] = meant.try_emplace(r.type.rtti);
+    if (fresh)
+      known->second = trace::name_of(r.type) == type;
+    if (known->second)
+      out.emplace_back(r.ended - r.started);
+  }
+  return out;
+}
+
+} // namespace troupe::kernel
