@@ -150,6 +150,14 @@ struct security {
   bool operator==(const security&) const = default;
 };
 
+/// A device of the node that a container may open.
+struct device {
+  std::string container_path;
+  std::string host_path;
+  bool read_only = false;
+  bool operator==(const device&) const = default;
+};
+
 struct container_config {
   std::string name;
   std::uint32_t attempt = 0;
@@ -168,6 +176,7 @@ struct container_config {
   runtime::resources resources;
   runtime::security security;
   bool ends = false; // others wait for its end (an init container): for runtimes that only pretend
+  std::vector<device> devices;
   bool operator==(const container_config&) const = default;
 };
 

@@ -172,6 +172,12 @@ wire::ContainerConfig to_wire(const runtime::container_config& config) {
     to.set_key(key);
     to.set_value(value);
   }
+  for (const auto& device : config.devices) {
+    auto& to = *out.add_devices();
+    to.set_container_path(device.container_path);
+    to.set_host_path(device.host_path);
+    to.set_permissions(device.read_only ? "r" : "mrw");
+  }
   for (const auto& mount : config.mounts) {
     auto& to = *out.add_mounts();
     to.set_container_path(mount.container_path);
