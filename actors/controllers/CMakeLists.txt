@@ -25,6 +25,11 @@ troupe_module(autoscaler
   SOURCES autoscaler/view.cpp autoscaler/replicas.cpp autoscaler/behavior.cpp autoscaler/sources.cpp autoscaler/plan.cpp
   USES actors_controllers)
 
+troupe_module(controllers_volumes
+  SOURCES volumes/claim_plan.cpp volumes/volume_plan.cpp volumes/local.cpp volumes/attach.cpp volumes/ephemeral.cpp
+          volumes/users.cpp
+  USES actors_controllers)
+
 # The shell: who acts on it.
 troupe_module(actors_controllers_shell
   SOURCES shell/cache.cpp shell/work_queue.cpp shell/requests.cpp shell/recount.cpp shell/reconciler.cpp
@@ -33,6 +38,7 @@ troupe_module(actors_controllers_shell
           stateful_set/register.cpp daemon_set/register.cpp job/register.cpp cron_job/register.cpp config_roll/register.cpp
           role_aggregation/register.cpp namespace_basics/register.cpp pod_gc/register.cpp collector/register.cpp
           certificates/register.cpp token_cleaner/register.cpp volume_protection/register.cpp
+          volumes/register_binder.cpp volumes/register_pods.cpp
           node_health/register.cpp node_health/watcher.cpp taint_eviction/register.cpp
           disruption/keepers.cpp disruption/register.cpp autoscaler/register.cpp
           custom_kinds/register.cpp custom_kinds/remover.cpp migration/register.cpp collector/keeper.cpp name_space/register.cpp name_space/emptier.cpp
@@ -42,3 +48,4 @@ troupe_module(actors_controllers_shell
         service_addresses/register.cpp
   USES actors_controllers controllers_workloads actors_client actors_kernel config_schema config_settings autoscaler
   LINKS nlohmann_json::nlohmann_json)
+target_link_libraries(actors_controllers_shell PRIVATE controllers_volumes)

@@ -31,6 +31,7 @@ constexpr known_name known_names[] = {
   {"job"},
   {"kube-apiserver-serving-clustertrustbundle-publisher"},
   {"legacy-serviceaccount-token-cleaner", "legacy-service-account-token-cleaner"},
+  {"local-storage-class"}, // Troupe's own
   {"namespace"},
   {"node-ipam", "nodeipam"},
   {"node-lifecycle", "nodelifecycle"},

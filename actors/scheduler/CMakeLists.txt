@@ -1,6 +1,6 @@
 # The core: what is decided.
 troupe_module(actors_scheduler
-  SOURCES core.cpp picture/picture.cpp picture/counting.cpp picture/compile.cpp picture/shape.cpp picture/storage.cpp
+  SOURCES core.cpp core_volumes.cpp picture/picture.cpp picture/counting.cpp picture/compile.cpp picture/shape.cpp picture/storage.cpp
           queue/queue.cpp
           framework/context.cpp framework/evaluate.cpp framework/candidates.cpp framework/explain.cpp
           framework/preempt.cpp framework/budgets.cpp

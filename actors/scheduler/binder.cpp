@@ -1,5 +1,6 @@
 #include "actors/controllers/disrupted.hpp"
 #include "actors/controllers/shell/requests.hpp"
+#include "actors/controllers/volumes/kinds.hpp"
 #include "actors/kernel/actor.hpp"
 #include "actors/scheduler/scheduler.hpp"
 
@@ -116,6 +117,31 @@ void bind(pointer self, const decision& d) {
     });
 }
 
+control::patch patch_for(const volume_order& order, const std::string& node) {
+  if (order.volume)
+    return {.at = control::exactly(persistent::volumes, order.volume->meta),
+            .body = views::holder_patch(*order.volume, order.claim)};
+  json body;
+  body["metadata"]["annotations"][views::storage_note::selected_node] = node;
+  return {.at = control::exactly(persistent::claims, order.claim), .body = body.dump()};
+}
+
+/// The scheduler sees by itself when the claims are bound.
+void ask_for_volumes(pointer self, const decision& d, const std::vector<volume_order>& orders) {
+  auto& s = self->state;
+  for (const auto& order : orders) {
+    ++s.under_way;
+    auto request = signed_by(self, patch_for(order, d.node));
+    self->ask(s.with.api, client::call{std::move(request)}, client::call_deadline)
+      .then([self, uid = d.pod.uid](const result<client::called>& r) {
+        --self->state.under_way;
+        if (!r || control::failure_of(r->answer))
+          self->tell(self->state.with.scheduler, unbound{{uid}});
+        ask_for_more(self);
+      });
+  }
+}
+
 /// `then`: whatever became of it.
 void perform_only(pointer self, const control::action& a, const std::function<void()>& then = {}) {
   ++self->state.under_way;
@@ -190,7 +216,10 @@ void ask_for_more(pointer self) {
         return;
       }
       for (const auto& d : r->all) {
-        d.node.empty() ? refuse(self, d) : bind(self, d);
+        if (d.volumes_first)
+          ask_for_volumes(self, d, *d.volumes_first);
+        else
+          d.node.empty() ? refuse(self, d) : bind(self, d);
         for (const auto& p : d.lapsed)
           forget_nomination(self, p);
       }

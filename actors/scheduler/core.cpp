@@ -26,16 +26,6 @@ void core::drop_claim(const std::string& ns, const std::string& name) {
   picture_.storage().drop_claim(ns, name);
 }
 
-void core::put_volume(const views::volume& v, instant now) {
-  if (picture_.put_volume(v))
-    queue_.happened(some_volume, now);
-}
-
-void core::put_storage_class(const views::storage_class& c, instant now) {
-  if (picture_.storage().put(c))
-    queue_.happened(some_volume, now);
-}
-
 void core::put_pod(const views::pod_demand& d, instant now) {
   const auto* known = picture_.find_pod(d.meta.uid);
   if (d.ended || (d.node.empty() && (d.meta.deleted || d.scheduler != settings_.name))) {
@@ -59,6 +49,7 @@ void core::put_pod(const views::pod_demand& d, instant now) {
       queue_.add(p, d.priority, d.meta.created.value_or(instant{}), d.gated, now);
     return;
   }
+  stop_awaiting(p, now);
   assumed_.erase(p);
   nominated_.erase(p);
   queue_.remove(p);
@@ -79,6 +70,7 @@ void core::drop_pod(std::string_view uid, instant now) {
 
 void core::forget(pod_id p, instant now) {
   queue_.remove(p);
+  stop_awaiting(p, now);
   assumed_.erase(p);
   nominated_.erase(p);
   bool held = picture_.pod(p).node != no_node;
@@ -92,6 +84,7 @@ void core::bind_failed(std::string_view uid, instant now) {
   if (p == nullptr || assumed_.erase(*p) == 0)
     return;
   auto id = *p;
+  stop_awaiting(id, now);
   picture_.displace(id);
   // Its attempts are forgotten with its entry; a refused bind is rare and pauses like the first.
   queue_.add(id, picture_.pod(id).priority, picture_.pod(id).created, false, now);
@@ -101,6 +94,7 @@ void core::bind_failed(std::string_view uid, instant now) {
 
 void core::forget_assumed(instant now) {
   for (const auto& [p, n] : std::exchange(assumed_, {})) {
+    stop_awaiting(p, now);
     picture_.displace(p);
     queue_.add(p, picture_.pod(p).priority, picture_.pod(p).created, false, now);
   }
@@ -253,6 +247,7 @@ void core::settle(pod_id p, node_id n, decision& out) {
 
 std::vector<decision> core::decide(std::size_t most, instant now) {
   std::vector<decision> out;
+  look_at_awaited(most, now, out);
   bool placed = false;
   while (out.size() < most) {
     auto p = queue_.pop(now);
@@ -265,7 +260,10 @@ std::vector<decision> core::decide(std::size_t most, instant now) {
         {.pod = ref(*p), .node = {}, .message = {}, .nominated = {}, .victims = {}, .lapsed = {}});
       settle(*p, n, out.back());
     }
-    placed = placed || !out.back().node.empty();
+    if (!out.back().node.empty()) {
+      placed = true;
+      order_volumes(*p, now, out.back());
+    }
   }
   if (placed)
     queue_.happened(some_pod_placed, now);

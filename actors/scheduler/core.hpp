@@ -30,6 +30,8 @@ struct decision {
   std::string nominated;        // nowhere: the node that `victims` are evicted from
   std::vector<pod_ref> victims; // to be deleted
   std::vector<pod_ref> lapsed;  // no node is kept for them any more: their status has to say so
+  /// It is not to be bound yet: these are written, and another decision follows once its claims are.
+  std::optional<std::vector<volume_order>> volumes_first{};
   bool operator==(const decision&) const = default;
 };
 
@@ -57,9 +59,12 @@ public:
   void drop_pod(std::string_view uid, instant now);
   void put_claim(const views::claim& c, instant now);
   void drop_claim(const std::string& ns, const std::string& name);
-  void put_volume(const views::volume& v, instant now);
+  /// A volume, a storage class, or what CSI drivers say of themselves, of nodes and of capacity.
+  template <class View> void put_storage(const View& v, instant now) {
+    if (picture_.put_storage(v))
+      queue_.happened(some_volume, now);
+  }
   void drop_volume(const std::string& name) { picture_.storage().drop_volume(name); }
-  void put_storage_class(const views::storage_class& c, instant now);
   void drop_storage_class(const std::string& name) { picture_.storage().drop_class(name); }
   void put_budget(views::disruption_budget b) { budgets_.put(std::move(b)); }
   void drop_budget(const std::string& ns, const std::string& name) { budgets_.drop(ns, name); }
@@ -102,6 +107,15 @@ private:
   pod_ref ref(pod_id p) const;
   void forget(pod_id p, instant now);
 
+  // core_volumes.cpp
+  struct awaited_volumes {
+    std::vector<volume_order> orders;
+    instant until{};
+  };
+  void order_volumes(pod_id p, instant now, decision& out);
+  void look_at_awaited(std::size_t most, instant now, std::vector<decision>& out);
+  void stop_awaiting(pod_id p, instant now);
+
   settings settings_;
   picture picture_;
   budgets budgets_;
@@ -111,6 +125,7 @@ private:
   std::map<shape_id, kept_candidates> kept_;
   std::list<shape_id> recently_; // used, the latest first
   std::map<pod_id, node_id> assumed_;
+  std::map<pod_id, awaited_volumes> awaiting_; // assumed, and not to be bound yet
   std::map<pod_id, node_id> nominated_; // room that was made for a pod is counted as its
 };
 

@@ -9,7 +9,19 @@ namespace {
 
 constexpr duration wait_most = 1s; // a decide is answered after this, decisions or not
 
-enum kind : std::size_t { nodes, pods, namespaces, budgets, claims, volumes, classes, kinds };
+enum kind : std::size_t {
+  nodes,
+  pods,
+  namespaces,
+  budgets,
+  claims,
+  volumes,
+  classes,
+  csi_drivers,
+  csi_nodes,
+  capacities,
+  kinds,
+};
 
 /// All objects of a kind, as the informer tells of them.
 struct followed {
@@ -39,6 +51,10 @@ std::string key_of(const api::object& o) { return o.meta.ns + '/' + o.meta.name;
 template <class View, class F> void read(const api::object& o, F put) {
   if (auto v = View::from(o))
     put(std::move(*v));
+}
+
+template <class View> void put_storage(core& c, const api::object& o, instant now) {
+  read<View>(o, [&](const auto& v) { c.put_storage(v, now); });
 }
 
 struct source {
@@ -75,16 +91,22 @@ const std::array<source, kinds> sources{{
      read<views::claim>(o, [&](const auto& v) { c.put_claim(v, now); });
    },
    [](core& c, const api::object& o, instant) { c.drop_claim(o.meta.ns, o.meta.name); }},
-  {"persistentvolumes", &scheduler_settings::volumes,
-   [](core& c, const api::object& o, instant now) {
-     read<views::volume>(o, [&](const auto& v) { c.put_volume(v, now); });
-   },
+  {"persistentvolumes", &scheduler_settings::volumes, put_storage<views::volume>,
    [](core& c, const api::object& o, instant) { c.drop_volume(o.meta.name); }},
-  {"storageclasses", &scheduler_settings::storage_classes,
-   [](core& c, const api::object& o, instant now) {
-     read<views::storage_class>(o, [&](const auto& v) { c.put_storage_class(v, now); });
-   },
+  {"storageclasses", &scheduler_settings::storage_classes, put_storage<views::storage_class>,
    [](core& c, const api::object& o, instant) { c.drop_storage_class(o.meta.name); }},
+  {"csidrivers", &scheduler_settings::csi_drivers, put_storage<views::csi_driver>,
+   [](core& c, const api::object& o, instant now) {
+     c.put_storage(views::csi_driver{.name = o.meta.name}, now);
+   }},
+  {"csinodes", &scheduler_settings::csi_nodes, put_storage<views::csi_node>,
+   [](core& c, const api::object& o, instant now) {
+     c.put_storage(views::csi_node{.name = o.meta.name, .most_volumes = {}}, now);
+   }},
+  {"csistoragecapacities", &scheduler_settings::capacities, put_storage<views::storage_capacity>,
+   [](core& c, const api::object& o, instant now) {
+     c.put_storage(views::storage_capacity{o.meta.uid, {}, {}, 0}, now);
+   }},
 }};
 
 /// Keeps what is known and hands on what differs.
@@ -133,7 +155,8 @@ void make_core(pointer self) {
 void renew(pointer self) {
   auto& s = self->state;
   make_core(self);
-  for (auto of : {classes, volumes, claims, namespaces, budgets, nodes, pods})
+  for (auto of : {csi_drivers, csi_nodes, capacities, classes, volumes, claims, namespaces, budgets,
+                  nodes, pods})
     for (const auto& [key, o] : s.all[of].known)
       sources[of].put(*s.core, *o, self->now());
 }

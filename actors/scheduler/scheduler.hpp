@@ -14,6 +14,9 @@ struct scheduler_settings {
   client::informer_actor claims;  // PersistentVolumeClaims
   client::informer_actor volumes;
   client::informer_actor storage_classes;
+  client::informer_actor csi_drivers;
+  client::informer_actor csi_nodes;
+  client::informer_actor capacities; // CSIStorageCapacities
   scheduler::core::settings core{}; // the seed comes from the process
 };
 /// Outside of the leader scope: its picture is warm when the scope comes.

@@ -1,5 +1,6 @@
 // PersistentVolumeClaims and PersistentVolumes.
 #include "actors/why/situations.hpp"
+#include "config/api/views/local_volume.hpp"
 
 #include <algorithm>
 
@@ -97,17 +98,30 @@ std::optional<finding> claim_unbound(const facts& f, const json& o) {
   auto maker =
     class_object(f, o) == nullptr ? std::string{} : text(*class_object(f, o), {"provisioner"});
   auto free = free_volumes(f, o);
-  finding out{
-    .says = "waits for a volume: nobody makes or binds one here"
-            + (maker.empty() ? "" : ", unless the provisioner " + maker + " runs"),
-    .evidence = {"status.phase: " + phase_of(o) + "; Troupe has no controller that binds claims"},
-    .change = {}};
-  if (!free.empty()) {
+  finding out{.says = "waits for a volume: none that is free suits it",
+              .evidence = {"status.phase: " + phase_of(o)},
+              .change = {"create a PersistentVolume of its class, size and access modes, or make "
+                         "the claim anew with the class troupe-local"}};
+  if (!free.empty())
     out.evidence.push_back("free PersistentVolumes of its class: " + listed(free));
-    out.change.push_back("bind it by hand: spec.volumeName: " + free.front()
-                         + " and status.phase: Bound");
+  auto events = "kubectl describe pvc " + name_of(o) + " -n " + namespace_of(o);
+  auto users = users_of(f, o);
+  if (auto named = text(o, {"spec", "volumeName"}); !named.empty()) {
+    out.says = "waits for the volume " + named + ", which is missing, taken or does not suit it";
+    out.change = {events};
+  } else if (maker.empty() || maker == "kubernetes.io/no-provisioner") {
+    return out;
+  } else if (text(*class_object(f, o), {"volumeBindingMode"}) == "WaitForFirstConsumer"
+             && text(o, {"metadata", "annotations", "volume.kubernetes.io/selected-node"}).empty()
+             && !users.empty()) {
+    out.says = "waits until the scheduler finds a node for pod " + users.front();
+    out.change = {users_of(f, o, true).empty()
+                    ? "troupe why pod/" + users.front() + " -n " + namespace_of(o)
+                    : "give the pod a nodeSelector: with spec.nodeName it passes the scheduler by"};
+  } else {
+    out.says = "waits for the provisioner " + maker + " to make its volume";
+    out.change = {"see that it runs, and what it says: " + events};
   }
-  out.change.push_back("run a provisioner, or use another kind of volume: hostPath, emptyDir");
   return out;
 }
 
@@ -124,6 +138,11 @@ std::optional<finding> volume_in_use(const facts& f, const json& o) {
   auto claim = text(o, {"spec", "claimRef", "name"});
   if (!is_deleted(o) || claim.empty())
     return std::nullopt;
+  if (auto node = text(o, {"spec", "csi", "volumeAttributes", "node"});
+      phase_of(o) == "Released" && text(o, {"spec", "csi", "driver"}) == local_volume::driver)
+    return finding{.says = "is being deleted and stays until " + node + " has removed its directory",
+                   .evidence = {std::string{"finalizer "} + local_volume::finalizer},
+                   .change = {"kubectl describe pv " + name_of(o), "troupe why node/" + node}};
   auto ns = text(o, {"spec", "claimRef", "namespace"});
   return finding{.says =
                    "is being deleted and stays as long as claim " + ns + "/" + claim + " has it",

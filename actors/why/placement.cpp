@@ -230,6 +230,14 @@ const std::vector<words>& vocabulary() {
     {&volumes::elsewhere,
      always("cannot reach its volume", "the PersistentVolume is for other nodes",
             "make room on a node that the volume's nodeAffinity names")},
+    {&volumes::none_to_bind,
+     always("no volume for its claim", "no free PersistentVolume is there, and none can be made",
+            "create a PersistentVolume of the claim's class, or use a class with a provisioner")},
+    {&volumes::no_room,
+     always("too little storage", "no CSIStorageCapacity of the node is as large as the claim",
+            "ask for less, or give the driver more room")},
+    {&volumes::too_many,
+     always("too many volumes", "its CSINode allows the driver no more", "add a node")},
     {&volumes::other_zone,
      always("in another zone than its volume", "the PersistentVolume's zone label differs",
             "make room in the volume's zone")},
@@ -300,7 +308,8 @@ std::vector<read> reads_for_placement(const json& pod) {
     if (v.contains("persistentVolumeClaim") || v.contains("ephemeral")) {
       out.push_back({.plural = "persistentvolumeclaims", .ns = namespace_of(pod)});
       out.push_back({.plural = "persistentvolumes"});
-      out.push_back({.group = "storage.k8s.io", .plural = "storageclasses"});
+      for (const char* of : {"storageclasses", "csidrivers", "csinodes", "csistoragecapacities"})
+        out.push_back({.group = "storage.k8s.io", .plural = of});
       break;
     }
   return out;
@@ -324,8 +333,12 @@ std::optional<placement> place(const facts& f, const json& pod) {
                                     ? at(*ns, {"metadata", "labels"}).get<api::string_map>()
                                     : api::string_map{});
   put_all<views::claim>(f, "persistentvolumeclaims", [&](const auto& v) { p.storage().put(v); });
-  put_all<views::volume>(f, "persistentvolumes", [&](const auto& v) { p.put_volume(v); });
-  put_all<views::storage_class>(f, "storageclasses", [&](const auto& v) { p.storage().put(v); });
+  put_all<views::volume>(f, "persistentvolumes", [&](const auto& v) { p.put_storage(v); });
+  put_all<views::storage_class>(f, "storageclasses", [&](const auto& v) { p.put_storage(v); });
+  put_all<views::csi_driver>(f, "csidrivers", [&](const auto& v) { p.put_storage(v); });
+  put_all<views::csi_node>(f, "csinodes", [&](const auto& v) { p.put_storage(v); });
+  put_all<views::storage_capacity>(f, "csistoragecapacities",
+                                   [&](const auto& v) { p.put_storage(v); });
   auto uid = text(pod, {"metadata", "uid"});
   put_all<views::pod_demand>(f, "pods", [&](const views::pod_demand& d) {
     if (!d.node.empty() && !d.ended && d.meta.uid != uid)

@@ -56,13 +56,16 @@ constexpr std::array<text, 1> signer_fields{"spec.signerName"};
 constexpr std::array<text, 3> pod_certificate_fields{"spec.signerName", "spec.podName",
                                                      "spec.nodeName"};
 constexpr std::array<text, 2> slice_fields{"spec.nodeName", "spec.driver"};
+// Beyond Kubernetes: by these a node watches the volumes that are its directories.
+constexpr std::array<text, 2> volume_fields{"spec.csi.driver", "spec.csi.volumeAttributes.node"};
 
-constexpr std::array<kind_fields, 14> table{{
+constexpr std::array<kind_fields, 15> table{{
   {"", "pods", pod_fields},
   {"", "events", event_fields},
   {"events.k8s.io", "events", new_event_fields},
   {"", "nodes", node_fields},
   {"", "namespaces", namespace_fields},
+  {"", "persistentvolumes", volume_fields},
   {"", "secrets", secret_fields},
   {"", "services", service_fields},
   {"", "replicationcontrollers", replica_fields},
@@ -212,7 +215,7 @@ std::string field_value(text body, text group, text plural, text field,
                         const std::optional<fields_of_kind>& own) {
   if (!selectable(group, plural, field, own))
     return {};
-  if (own) { // a path of any length
+  if (own || plural == "persistentvolumes") { // a path of any length
     auto raw = std::optional{body};
     for (auto dot = field.find('.'); raw && dot != field.npos; dot = field.find('.')) {
       raw = peek_raw(*raw, {field.substr(0, dot)});

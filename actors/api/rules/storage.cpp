@@ -39,7 +39,9 @@ void check_claim_update(const json& tree, json old, field_errors& out) {
   if (spec != was)
     out.forbidden(spec_path, "spec is immutable after creation except resources.requests and "
                              "volumeAttributesClassName for bound claims");
-  if (asked && had && *asked < *had)
+  // A growth that the driver cannot give may be asked for again, smaller.
+  auto given = amount(member(member(old, "status"), "capacity"), "storage");
+  if (asked && had && *asked < *had && (!given || *asked <= *given))
     out.forbidden(spec_path / "resources" / "requests" / "storage",
                   "field can not be less than status.capacity");
 }

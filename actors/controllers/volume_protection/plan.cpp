@@ -22,14 +22,16 @@ control::actions plan(const observed& o) {
 std::set<std::string> claims_of(const api::object& pod) {
   std::set<std::string> out;
   auto raw = api::peek_raw(*pod.body, {"spec", "volumes"});
-  if (!raw || api::peek_text(*pod.body, {"spec", "nodeName"}).empty())
+  if (!raw || (raw->find("Claim") == raw->npos && raw->find("ephemeral") == raw->npos)
+      || api::peek_text(*pod.body, {"spec", "nodeName"}).empty())
     return out;
   for (const auto& v : nlohmann::json::parse(*raw, nullptr, false)) {
     if (!v.is_object())
       continue;
     if (auto claim = v.find("persistentVolumeClaim"); claim != v.end() && claim->is_object())
       out.insert(claim->value("claimName", ""));
-    if (v.contains("ephemeral"))
+    // A pod that has stopped for good may wait for its own claims to go (foreground deletion).
+    if (v.contains("ephemeral") && !(pod.meta.deleted && pod.meta.grace == 0))
       out.insert(pod.meta.name + "-" + v.value("name", ""));
   }
   return out;

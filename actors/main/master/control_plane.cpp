@@ -4,7 +4,7 @@
 #include "actors/api/policy/keeper.hpp"
 #include "actors/controllers/controllers.hpp"
 #include "actors/controllers/node_health/watcher.hpp"
-#include "actors/controllers/volume_protection/plan.hpp"
+#include "actors/controllers/volumes/kinds.hpp"
 #include "actors/kernel/actor.hpp"
 #include "actors/main/master/bootstrap.hpp"
 #include "actors/scheduler/scheduler.hpp"
@@ -90,10 +90,12 @@ void add_control_plane(kernel::tree& to, const kernel::process_ptr& process, ker
                                   .pods = informers.of(of::pods),
                                   .namespaces = informers.of(of::namespaces),
                                   .budgets = informers.of(of::disruption_budgets),
-                                  .claims = informers.of(volume_protection::claims),
-                                  .volumes = informers.of(volume_protection::volumes),
-                                  .storage_classes =
-                                    informers.of({"storage.k8s.io", "v1", "storageclasses"})};
+                                  .claims = informers.of(persistent::claims),
+                                  .volumes = informers.of(persistent::volumes),
+                                  .storage_classes = informers.of(persistent::classes),
+                                  .csi_drivers = informers.of(persistent::drivers),
+                                  .csi_nodes = informers.of(persistent::csi_nodes),
+                                  .capacities = informers.of(persistent::capacities)};
   s.core.affinity_pull = static_cast<std::int32_t>(with.settings.hard_affinity_weight);
   s.core.score_percentage = with.settings.score_percentage;
   s.core.waiting.first_pause = with.settings.backoff_initial;

@@ -69,9 +69,9 @@ public:
   std::uint8_t put_node(const views::node_supply& n);
   void drop_node(std::string_view name);
   void put_namespace(const std::string& name, const api::string_map& labels);
-  /// Claims and storage classes are put there; volumes name nodes, in ids.
+  /// Claims are put there; volumes, classes and the objects of drivers name nodes, in ids.
   scheduler::storage& storage() { return storage_; }
-  bool put_volume(const views::volume& v) { return storage_.put(v, names_); }
+  template <class View> bool put_storage(const View& v) { return storage_.put(v, names_); }
 
   /// A pod known by uid; of an unknown one the shape is compiled. Does not place it.
   pod_id put_pod(const views::pod_demand& d);

@@ -67,6 +67,13 @@ bool storage::put(const views::claim& c) {
   auto state = state_of(c);
   bool same = e.state == state && e.volume == c.volume && e.storage_class == c.storage_class
               && e.one_pod == c.one_pod;
+  if (state != claim_state::unbound) {
+    e.wish = nullptr;
+  } else if (!e.wish || *e.wish != c) {
+    e.wish = std::make_shared<const views::claim>(c);
+    e.node = c.node;
+    same = false;
+  }
   e.state = state;
   e.volume = c.volume;
   e.storage_class = c.storage_class;
@@ -78,15 +85,18 @@ bool storage::drop_claim(const std::string& ns, const std::string& name) {
   auto& e = entry(ns, name);
   e.state = e.without;
   e.volume.clear();
+  e.wish = nullptr;
   return note(true);
 }
 
 bool storage::put(const views::volume& v, interner& names) {
-  if (const auto* known = volume(v.meta.name);
-      known != nullptr && known->said.node_terms == v.node_terms
-      && known->said.has_node_terms == v.has_node_terms && known->said.meta.labels == v.meta.labels)
+  if (const auto* known = volume(v.meta.name); known != nullptr && *known->said == v)
     return false;
-  compiled_volume made{.said = v, .only_some_nodes = v.has_node_terms, .nodes = {}, .zones = {}};
+  compiled_volume made{.said = std::make_shared<const views::volume>(v),
+                       .only_some_nodes = v.has_node_terms,
+                       .nodes = {},
+                       .zones = {}};
+  shelf_.put(made.said);
   for (const auto& t : v.node_terms)
     made.nodes.push_back(compile(t, names));
   for (const auto& [key, later] : zone_labels)
@@ -98,14 +108,77 @@ bool storage::put(const views::volume& v, interner& names) {
   return note(true);
 }
 
-bool storage::drop_volume(const std::string& name) { return note(volumes_.erase(name) > 0); }
-
-bool storage::put(const views::storage_class& c) {
-  return note(c.waits_for_consumer ? waiting_.insert(c.meta.name).second
-                                   : waiting_.erase(c.meta.name) > 0);
+bool storage::drop_volume(const std::string& name) {
+  shelf_.drop(name);
+  return note(volumes_.erase(name) > 0);
 }
 
-bool storage::drop_class(const std::string& name) { return note(waiting_.erase(name) > 0); }
+bool storage::put(const views::storage_class& c, interner& names) {
+  auto& made = classes_[c.meta.name] = {c.waits_for_consumer, c.provisioner, {}};
+  for (const auto& t : c.topologies)
+    made.nodes.push_back(compile(t, names));
+  return note(true);
+}
+
+bool storage::drop_class(const std::string& name) { return note(classes_.erase(name) > 0); }
+
+bool storage::put(const views::csi_driver& d, interner&) {
+  return note(d.tells_capacity ? telling_.insert(d.name).second : telling_.erase(d.name) > 0);
+}
+
+bool storage::put(const views::csi_node& n, interner& names) {
+  if (n.most_volumes.empty())
+    return note(limits_.erase(names.id(n.name)) > 0);
+  return note(std::exchange(limits_[names.id(n.name)], n.most_volumes) != n.most_volumes);
+}
+
+bool storage::put(const views::storage_capacity& c, interner& names) {
+  for (auto& [name, all] : capacities_)
+    all.erase(c.uid);
+  if (c.bytes > 0 && !c.nodes.nothing)
+    capacities_[c.storage_class][c.uid] = {compile(views::node_term{c.nodes.all, {}}, names),
+                                           c.bytes};
+  return note(true);
+}
+
+void storage::assume(const volume_order& order, const std::string& node) {
+  if (order.volume) {
+    auto given = std::make_shared<views::volume>(*order.volume);
+    given->holder = {order.claim.ns, order.claim.name, order.claim.uid};
+    shelf_.put(std::move(given));
+  } else {
+    entry(order.claim.ns, order.claim.name).node = node;
+  }
+  note(true);
+}
+
+void storage::take_back(const volume_order& order) {
+  if (const auto* known = order.volume ? volume(order.volume->meta.name) : nullptr)
+    shelf_.put(known->said);
+  if (auto& e = entry(order.claim.ns, order.claim.name); e.wish)
+    e.node = e.wish->node;
+  note(true);
+}
+
+const compiled_class& storage::class_of(const claim_entry& c) const {
+  static const compiled_class none;
+  auto at = classes_.find(c.storage_class);
+  return at == classes_.end() ? none : at->second;
+}
+
+const std::map<std::string, compiled_capacity>*
+storage::capacities_for(const claim_entry& c) const {
+  static const std::map<std::string, compiled_capacity> none;
+  if (!telling_.contains(class_of(c).provisioner))
+    return nullptr;
+  auto at = capacities_.find(c.storage_class);
+  return at == capacities_.end() ? &none : &at->second;
+}
+
+const views::amounts* storage::limits_of(name_id node) const {
+  auto at = limits_.find(node);
+  return at == limits_.end() ? nullptr : &at->second;
+}
 
 const compiled_volume* storage::volume(const std::string& name) const {
   auto at = volumes_.find(name);

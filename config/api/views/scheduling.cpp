@@ -200,40 +200,10 @@ result<node_supply> node_supply::from(const api::object& o) {
   return out;
 }
 
-result<claim> claim::from(const api::object& o) {
-  OR_RETURN(auto root, reader::of(o));
-  auto spec = root["spec"];
-  auto phase = root["status"]["phase"].view();
-  auto volume = spec["volumeName"].text();
-  // The binder's own note counts; a volume that was only asked for is not bound.
-  bool bound =
-    !volume.empty()
-    && (phase == "Bound" || o.meta.annotations.contains("pv.kubernetes.io/bind-completed"));
-  bool one_pod = false;
-  spec["accessModes"].each([&](reader mode) {
-    one_pod = one_pod || mode.view() == "ReadWriteOncePod";
-  });
-  return claim{.meta = o.meta,
-               .volume = std::move(volume),
-               .storage_class = spec["storageClassName"].text(),
-               .bound = bound,
-               .lost = phase == "Lost",
-               .one_pod = one_pod};
-}
-
-result<volume> volume::from(const api::object& o) {
-  OR_RETURN(auto root, reader::of(o));
-  auto required = root["spec"]["nodeAffinity"]["required"];
-  volume out{.meta = o.meta, .has_node_terms = static_cast<bool>(required), .node_terms = {}};
-  read_node_terms(required, out.node_terms);
+std::vector<node_term> node_terms_of(reader selector) {
+  std::vector<node_term> out;
+  read_node_terms(selector, out);
   return out;
-}
-
-result<storage_class> storage_class::from(const api::object& o) {
-  OR_RETURN(auto root, reader::of(o));
-  return storage_class{.meta = o.meta,
-                       .waits_for_consumer =
-                         root["volumeBindingMode"].view() == "WaitForFirstConsumer"};
 }
 
 } // namespace troupe::views

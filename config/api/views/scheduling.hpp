@@ -1,4 +1,4 @@
-// What the scheduler reads of pods, nodes, claims and volumes.
+// What the scheduler reads of pods and nodes.
 #pragma once
 
 #include "config/api/selector.hpp"
@@ -96,33 +96,8 @@ struct node_supply {
   static result<node_supply> from(const api::object& o);
 };
 
-struct claim { // PersistentVolumeClaim
-  api::metadata meta;
-  std::string volume; // spec.volumeName
-  std::string storage_class;
-  bool bound = false;
-  bool lost = false;    // its volume is gone
-  bool one_pod = false; // ReadWriteOncePod: no two pods may use it at a time
-  bool operator==(const claim&) const = default;
-
-  static result<claim> from(const api::object& o);
-};
-
-struct volume { // PersistentVolume
-  api::metadata meta;
-  bool has_node_terms = false;
-  std::vector<node_term> node_terms; // nodeAffinity.required: one of them must hold
-  bool operator==(const volume&) const = default;
-
-  static result<volume> from(const api::object& o);
-};
-
-struct storage_class {
-  api::metadata meta;
-  bool waits_for_consumer = false; // volumeBindingMode: WaitForFirstConsumer
-  bool operator==(const storage_class&) const = default;
-
-  static result<storage_class> from(const api::object& o);
-};
+class reader;
+/// The terms of a NodeSelector.
+std::vector<node_term> node_terms_of(reader selector);
 
 } // namespace troupe::views

@@ -70,7 +70,7 @@ class Asking:
         names = {r["name"] for r in self.get(root)["resources"]}
         expect(set(resources) <= names, f"{group_version} serves {set(resources) - names}")
 
-    def eight_verbs(self, collection, body, everywhere=None):
+    def eight_verbs(self, collection, body, everywhere=None, at_rest=bool):
         """create, get, list, watch, update, patch, delete, deletecollection of a kind; `everywhere`: its collection over all namespaces."""
         label = f"test={self.name}"
         start = self.list(collection)["metadata"]["resourceVersion"]
@@ -82,6 +82,7 @@ class Asking:
         names = [n if i == 0 or n != names[0] else f"{n}{i}" for i, n in enumerate(names)]
         first = make(names[0])
         path = f"{collection}/{names[0]}"
+        until(lambda: at_rest(self.get(path)), 20, "no controller writes it any more")
         expect(self.get(path)["metadata"]["uid"] == first["metadata"]["uid"], "the object is read back")
         expect(self.patch(path, {"metadata": {"annotations": {"patched": "yes"}}})["metadata"]["annotations"]["patched"] == "yes", "patched")
         now = self.get(path)

@@ -1,9 +1,14 @@
 """Storage classes, volumes and attachments: their API."""
-from cluster import expect
+from cluster import expect, until
 
 STORAGE = "/apis/storage.k8s.io/v1"
-VOLUME = {"spec": {"capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"], "storageClassName": "none", "hostPath": {"path": "/tmp/e2e"}}}
+VOLUME = {"spec": {"capacity": {"storage": "1Gi"}, "accessModes": ["ReadWriteOnce"], "storageClassName": "unclaimed", "hostPath": {"path": "/tmp/e2e"}}}
 CLAIM = {"spec": {"accessModes": ["ReadWriteOnce"], "storageClassName": "none", "resources": {"requests": {"storage": "1Gi"}}}}
+
+
+def available(volume):
+    """The binder has written what it will."""
+    return volume["status"].get("phase") == "Available"
 
 
 def n421_csidriver(a):
@@ -32,6 +37,7 @@ def n424_csistoragecapacity(a):
 
 def n425_pv_status(a):
     a.post("/api/v1/persistentvolumes", {"metadata": {"name": a.name}, **VOLUME})
+    until(lambda: available(a.get(f"/api/v1/persistentvolumes/{a.name}")), 20, "it is available")
     a.status_of(f"/api/v1/persistentvolumes/{a.name}", {"message": "patched", "reason": "Test"}, {"message": "updated"})
     a.delete(f"/api/v1/persistentvolumes/{a.name}")
     a.post(f"{a.space}/persistentvolumeclaims", {"metadata": {"name": "c"}, **CLAIM})
@@ -40,7 +46,7 @@ def n425_pv_status(a):
 
 
 def n426_pv_lifecycle(a):
-    a.eight_verbs("/api/v1/persistentvolumes", VOLUME)
+    a.eight_verbs("/api/v1/persistentvolumes", VOLUME, at_rest=available)
     a.eight_verbs(f"{a.space}/persistentvolumeclaims", CLAIM, "/api/v1/persistentvolumeclaims")
 
 

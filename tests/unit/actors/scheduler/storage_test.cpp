@@ -70,7 +70,7 @@ TEST_CASE("storage: a pod waits until its claim is there and bound, and is told 
         == "0/2 nodes are available: 2 node(s) unavailable due to one or more pvc(s) bound to "
            "non-existent pv(s)."
              + hopeless);
-  s.c.put_volume(volume(), s.now);
+  s.c.put_storage(volume(), s.now);
   CHECK(s.decide().node != "");
 }
 
@@ -89,7 +89,7 @@ TEST_CASE("storage: claims that no pod may use") {
   for (const auto& r : rows) {
     CAPTURE(r.what);
     cluster s;
-    s.c.put_volume(volume(), s.now);
+    s.c.put_storage(volume(), s.now);
     auto c = claim_bound_to("pv");
     r.change(c);
     s.c.put_claim(c, s.now);
@@ -111,13 +111,98 @@ TEST_CASE("storage: a class that waits for its first consumer needs a volume to 
   cluster s;
   views::storage_class local{.meta = {}, .waits_for_consumer = true};
   local.meta.name = "local";
-  s.c.put_storage_class(local, s.now);
+  s.c.put_storage(local, s.now);
   auto c = claim_bound_to("");
   c.storage_class = "local";
   s.c.put_claim(c, s.now);
   s.c.put_pod(user(), s.now);
   CHECK(s.decide().message.find("2 node(s) didn't find available persistent volumes to bind")
         != std::string::npos);
+}
+
+/// With a class that waits for its first consumer, whose provisioner serves the node "b".
+struct late_cluster : cluster {
+  explicit late_cluster(const char* provisioner = "d") {
+    c.put_storage(views::storage_class{.meta = {.name = "late"},
+                                       .waits_for_consumer = true,
+                                       .provisioner = provisioner,
+                                       .topologies = {on("b")}},
+                  now);
+  }
+  /// A claim of 10 bytes, and its pod of the same name.
+  views::claim ask(const std::string& name) {
+    views::claim out{.meta = {.name = name, .ns = "default"}, .storage_class = "late", .bytes = 10};
+    c.put_claim(out, now);
+    auto p = pod(name);
+    p.claims = {{.name = name}};
+    c.put_pod(p, now);
+    return out;
+  }
+  bool refuses(const char* why) { return decide().message.find(why) != std::string::npos; }
+};
+
+TEST_CASE("storage: a pod keeps its node while its volume is made, and is bound only then") {
+  late_cluster s;
+  auto claim = s.ask("data");
+  auto first = s.decide();
+  CHECK(first.node == "b");
+  CHECK(first.volumes_first == std::vector<volume_order>{{claim.meta, nullptr}});
+  claim.node = "b";
+  s.c.put_claim(claim, s.now);
+  CHECK(s.decide() == decision{});
+  SUBCASE("the volume comes") {
+    s.c.put_claim(claim_bound_to("pv"), s.now);
+    CHECK(s.decide() == decision{});
+    s.c.put_storage(volume({on("b")}), s.now);
+    CHECK(s.decide() == decision{.pod = first.pod, .node = "b"});
+  }
+  SUBCASE("it comes on another node") {
+    s.c.put_claim(claim_bound_to("pv"), s.now);
+    s.c.put_storage(volume({on("a")}), s.now);
+    CHECK(s.decide() == decision{});
+    CHECK(s.decide() == decision{.pod = first.pod, .node = "a"});
+  }
+  SUBCASE("the provisioner gives the node up") {
+    claim.node.clear();
+    s.c.put_claim(claim, s.now);
+    CHECK(s.decide() == decision{});
+    CHECK(s.decide() == first);
+  }
+  SUBCASE("another leader goes on with what is written") {
+    s.c.forget_assumed(s.now);
+    first.volumes_first.emplace();
+    CHECK(s.decide() == first);
+  }
+}
+
+TEST_CASE("storage: a free volume is promised to one pod at a time") {
+  late_cluster s{""};
+  auto v = volume({on("a")});
+  v.storage_class = "late";
+  v.phase = "Available";
+  v.bytes = 10;
+  s.c.put_storage(v, s.now);
+  s.ask("one");
+  CHECK(s.decide().node == "a");
+  s.ask("two");
+  CHECK(s.refuses("2 node(s) didn't find available persistent volumes to bind"));
+  s.c.drop_pod("uid-one", s.now);
+  CHECK(*s.decide().volumes_first.value().at(0).volume == v);
+}
+
+TEST_CASE("storage: what a driver says of its capacity and of its volumes per node") {
+  late_cluster s;
+  s.c.put_storage(views::csi_driver{.name = "d", .tells_capacity = true}, s.now);
+  s.c.put_storage(views::csi_node{"b", {{"d", 1}}}, s.now);
+  s.c.put_storage(views::storage_capacity{"u", "late", {}, 9}, s.now);
+  s.ask("one");
+  CHECK(s.refuses("1 node(s) did not have enough free storage"));
+  s.c.put_storage(views::storage_capacity{"u", "late", {}, 10}, s.now);
+  CHECK(s.decide().node == "b");
+  s.ask("two");
+  CHECK(s.refuses("1 node(s) exceed max volume count"));
+  s.c.drop_pod("uid-one", s.now);
+  CHECK(s.decide().node == "b");
 }
 
 TEST_CASE("storage: a pod goes where its volume can be reached") {
@@ -142,7 +227,7 @@ TEST_CASE("storage: a pod goes where its volume can be reached") {
   for (const auto& r : rows) {
     CAPTURE(r.what);
     cluster s;
-    s.c.put_volume(r.volume, s.now);
+    s.c.put_storage(r.volume, s.now);
     s.c.put_claim(claim_bound_to("pv"), s.now);
     s.c.put_pod(user(), s.now);
     auto decided = s.decide();
@@ -153,7 +238,7 @@ TEST_CASE("storage: a pod goes where its volume can be reached") {
 
 TEST_CASE("storage: a claim of one pod (ReadWriteOncePod) is used by one at a time") {
   cluster s;
-  s.c.put_volume(volume(), s.now);
+  s.c.put_storage(volume(), s.now);
   auto claim = claim_bound_to("pv");
   claim.one_pod = true;
   s.c.put_claim(claim, s.now);
@@ -188,7 +273,7 @@ TEST_CASE("storage: a claim of one pod (ReadWriteOncePod) is used by one at a ti
 TEST_CASE("storage: nodes that know no zones take volumes of any") {
   core c{{.seed = 1}};
   c.put_node(node("n"), t0);
-  c.put_volume(volume({}, {{"topology.kubernetes.io/zone", "x"}}), t0);
+  c.put_storage(volume({}, {{"topology.kubernetes.io/zone", "x"}}), t0);
   c.put_claim(claim_bound_to("pv"), t0);
   c.put_pod(user(), t0);
   CHECK(c.decide(1, t0)[0].node == "n");

@@ -76,7 +76,7 @@
   objects: [{kind: PersistentVolumeClaim, name: data, spec: {accessModes: [ReadWriteOnce]},
       status: {phase: Pending}}, {kind: PersistentVolume, name: v1, spec: {accessModes: [ReadWriteOnce]}}]
   situation: claim-unbound
-  says: [nobody makes or binds one here, "free PersistentVolumes of its class: v1"]
+  says: [none that is free suits it, "free PersistentVolumes of its class: v1"]
 - rule: a claim is bound
   why: pvc/data
   objects: [{kind: PersistentVolumeClaim, name: data, spec: {volumeName: v}, status: {phase: Bound}}]

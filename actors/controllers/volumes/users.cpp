@@ -1,0 +1,33 @@
+#include "actors/controllers/volumes/users.hpp"
+
+#include "actors/controllers/volume_protection/plan.hpp"
+
+namespace troupe::persistent {
+
+void filing::set(const std::string& under, const std::string& name, bool filed) {
+  auto& names = all_[under];
+  if (filed)
+    names.insert(name);
+  else
+    names.erase(name);
+  if (names.empty())
+    all_.erase(under);
+}
+
+const std::set<std::string>& filing::of(const std::string& under) const {
+  static const std::set<std::string> none;
+  auto at = all_.find(under);
+  return at == all_.end() ? none : at->second;
+}
+
+std::set<std::string> claim_users::change(const api::object_ptr& now,
+                                          const api::object_ptr& before) {
+  std::set<std::string> out;
+  for (const auto& pod : {before, now})
+    if (pod)
+      for (const auto& claim : volume_protection::claims_of(*pod))
+        set(*out.insert(pod->meta.ns + '/' + claim).first, pod->meta.name, pod == now);
+  return out;
+}
+
+} // namespace troupe::persistent
