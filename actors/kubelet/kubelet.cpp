@@ -1,9 +1,11 @@
 #include "actors/kubelet/kubelet.hpp"
 
+#include "actors/kubelet/disks/upkeep.hpp"
 #include "actors/kubelet/manager.hpp"
 #include "actors/kubelet/node/agent.hpp"
 #include "actors/kubelet/recorder.hpp"
 #include "actors/kubelet/requests.hpp"
+#include "config/api/views/local_volume.hpp"
 
 namespace troupe::kubelet {
 
@@ -35,6 +37,26 @@ api::request watch_of(const std::string& node, const char* resource) {
   out.resource = resource;
   out.from = node_user(node);
   return out;
+}
+
+kernel::child disks_child(const kernel::process_ptr& process, const mounting::settings& with,
+                          const kernel::stable<mounting::mounter_actor>& mounter) {
+  using kernel::place;
+  using kernel::restart;
+  kernel::stable<client::informer_actor> volumes(process);
+  client::informer_settings own{.what = watch_of(with.node, "persistentvolumes"),
+                                .servers = {with.api}};
+  own.what.options.field_selector = local_volume::selector_of(with.node);
+  kernel::tree out;
+  out.children = {
+    {"mounter", restart::always,
+     [with](const place& at) { return mounting::spawn_mounter(at, with); }, mounter.slot()},
+    {"volumes", restart::always, [own](const place& at) { return client::spawn_informer(at, own); },
+     volumes.slot()},
+    {"upkeep", restart::always, [with, from = volumes.handle()](const place& at) {
+       return mounting::spawn_upkeep(at, with, from);
+     }}};
+  return {"disks", restart::always, kernel::subtree(std::move(out))};
 }
 
 } // namespace
@@ -118,6 +140,13 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
     {"node", restart::always, [speaks](const place& at) { return spawn_agent(at, speaks); }},
     {"work", restart::always, kernel::subtree(std::move(pod_tree))},
   };
+  if (with.disk_driver) {
+    kernel::stable<mounting::mounter_actor> mounter(process);
+    workers->mounter = mounter;
+    workers->disk_driver = with.disk_driver;
+    mounting::settings mounts{with.node.name, with.api, out.recorder, with.disk_driver, with.mounts};
+    out.tree.children.insert(out.tree.children.end() - 1, disks_child(process, mounts, mounter));
+  }
   return out;
 }
 

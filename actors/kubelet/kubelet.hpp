@@ -13,6 +13,7 @@
 #include "actors/kubelet/pod/make.hpp"
 #include "actors/kubelet/protocol.hpp"
 #include "config/base/board.hpp"
+#include "runtime/disks/driver.hpp"
 #include "runtime/host/machine.hpp"
 
 #include <memory>
@@ -52,6 +53,9 @@ struct settings {
   std::shared_ptr<kernel::blocking_pool> files;  // 2 threads
   std::shared_ptr<kernel::blocking_pool> probes; // none may wait for another
   std::shared_ptr<board<std::string>> network;   // what of it fails now, for the Node's status
+
+  std::shared_ptr<disks::driver> disk_driver;    // null: no claims, CSI or NFS
+  std::shared_ptr<kernel::blocking_pool> mounts; // for it; none may wait for another
 };
 
 struct assembled {

@@ -170,6 +170,8 @@ void look_for_orphans(pointer self) {
         uids.insert(sandbox.pod.uid);
       for (const auto& container : r->all.containers)
         uids.insert(container.pod_uid);
+      if (const auto& driver = s.with.workers->disk_driver)
+        uids.merge(driver->held().pods);
       for (const auto& uid : uids) {
         auto [at, fresh] =
           s.pods.try_emplace(uid, entry{kernel::stable<worker_actor>(self->place().process)});

@@ -31,6 +31,9 @@ result<void> write_new_file(const file_to_write& what);
 /// Whole or not at all, for whoever reads it at the same time.
 result<void> write_file(const file_to_write& what);
 
+/// Without "." and ".."; empty when it cannot be read.
+std::vector<std::string> names_in(const descriptor& directory);
+
 /// The whole text; empty when it cannot be read.
 std::string text_of(const std::string& path);
 

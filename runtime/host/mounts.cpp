@@ -51,6 +51,12 @@ result<void> mount_node(const node_mounts& what) {
     CHECK_RETURN(make_mount_point(shown));
     CHECK_RETURN(mount_at(logs.c_str(), shown, nullptr, MS_BIND, nullptr));
   }
+  // Where CSI drivers have their sockets, and mount for pods from within their own containers.
+  auto kubelet = what.data_dir + "/kubelet";
+  CHECK_RETURN(make_mount_point(kubelet));
+  CHECK_RETURN(make_mount_point("/var/lib/kubelet"));
+  CHECK_RETURN(mount_at(kubelet.c_str(), "/var/lib/kubelet", nullptr, MS_BIND, nullptr));
+  CHECK_RETURN(mount_at("none", "/var/lib/kubelet", nullptr, MS_SHARED, nullptr));
   if (what.hide_unified && examine_machine().cgroups == cgroup_layout::hybrid
       && umount2("/sys/fs/cgroup/unified", MNT_DETACH) != 0)
     return system_failure("unmount /sys/fs/cgroup/unified", errno);

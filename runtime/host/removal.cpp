@@ -31,35 +31,6 @@ std::string unescaped(const std::string& text) {
   return out;
 }
 
-/// Inner ones first.
-std::vector<std::string> mounted_below(const std::string& directory) {
-  std::vector<std::string> out;
-  std::istringstream table(text_of("/proc/self/mountinfo"));
-  for (std::string line; std::getline(table, line);) {
-    std::istringstream words(line);
-    std::string at;
-    for (int i = 0; i < 5; ++i)
-      words >> at;
-    if (at = unescaped(at); at.starts_with(directory + "/"))
-      out.push_back(at);
-  }
-  std::sort(out.rbegin(), out.rend());
-  return out;
-}
-
-std::vector<std::string> names_in(const descriptor& directory) {
-  std::vector<std::string> out;
-  auto* open = fdopendir(dup(directory.get()));
-  if (open == nullptr)
-    return out;
-  rewinddir(open);
-  while (const auto* entry = readdir(open))
-    if (std::string_view name = entry->d_name; name != "." && name != "..")
-      out.emplace_back(name);
-  closedir(open);
-  return out;
-}
-
 /// False: a directory that is not empty. Of what is mounted on the kernel says that it is busy.
 result<bool> remove_one(const descriptor& in, const std::string& name) {
   if (unlinkat(in.get(), name.c_str(), 0) == 0 || errno == ENOENT
@@ -90,6 +61,34 @@ result<void> flatten(const descriptor& top, const std::string& name, std::uint64
 }
 
 } // namespace
+
+std::vector<std::string> mounted_below(const std::string& directory) {
+  std::vector<std::string> out;
+  std::istringstream table(text_of("/proc/self/mountinfo"));
+  for (std::string line; std::getline(table, line);) {
+    std::istringstream words(line);
+    std::string at;
+    for (int i = 0; i < 5; ++i)
+      words >> at;
+    if (at = unescaped(at); at.starts_with(directory + "/"))
+      out.push_back(at);
+  }
+  std::sort(out.rbegin(), out.rend());
+  return out;
+}
+
+std::vector<std::string> names_in(const descriptor& directory) {
+  std::vector<std::string> out;
+  auto* open = fdopendir(dup(directory.get()));
+  if (open == nullptr)
+    return out;
+  rewinddir(open);
+  while (const auto* entry = readdir(open))
+    if (std::string_view name = entry->d_name; name != "." && name != "..")
+      out.emplace_back(name);
+  closedir(open);
+  return out;
+}
 
 bool unmount(const std::string& at) {
   (void)::mount(nullptr, at.c_str(), nullptr, MS_REC | MS_PRIVATE, nullptr);

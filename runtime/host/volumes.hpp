@@ -13,6 +13,9 @@ result<void> show(const content_to_show& what);
 
 result<void> mount_subpath(const subpath_to_mount& what);
 
+/// What is mounted below a directory (a path without links), inner ones first.
+std::vector<std::string> mounted_below(const std::string& directory);
+
 /// Here alone: where the same things are mounted too, they stay. False: nothing is mounted there.
 bool unmount(const std::string& at);
 

@@ -281,6 +281,10 @@ result<void> restrict_node(admission& a) {
     return check_node(a, node);
   if (is("persistentvolumeclaims"))
     return check_claim_status(a, node);
+  if (is("persistentvolumes") && a.old && a.object)
+    for (const char* part : {"labels", "annotations", "finalizers", "ownerReferences"})
+      if (!same(*a.old, *a.object, "metadata", part))
+        return forbid(a, "node \"" + node + "\" is not allowed to modify " + part);
   if (is("serviceaccounts") && a.request.subresource == "token")
     return check_token(a, node);
   if (is("certificatesigningrequests", "certificates.k8s.io") && a.what == operation::create)

@@ -3,6 +3,7 @@
 #include "actors/api/auth/pod_references.hpp"
 #include "config/api/peek.hpp"
 #include "config/api/selector.hpp"
+#include "config/api/views/local_volume.hpp"
 
 #include <algorithm>
 #include <array>
@@ -78,17 +79,48 @@ decision claims(const attributes& a, text node, const store::view& view) {
   return referenced(a, node, view, reference::claim);
 }
 
-/// A volume that is bound to a claim of one of the node's pods.
+/// Whether a volume is bound to a claim of one of the node's pods.
+bool volume_serves(text volume, text node, const store::view& view) {
+  auto ns = api::peek_text(volume, {"spec", "claimRef", "namespace"});
+  auto claim = api::peek_text(volume, {"spec", "claimRef", "name"});
+  return !claim.empty() && pods_refer(view, node, ns, reference::claim, claim);
+}
+
+bool is_directory_of(text volume, text node) {
+  return api::peek_text(volume, {"spec", "csi", "driver"}) == local_volume::driver
+         && api::peek_text(volume, {"spec", "csi", "volumeAttributes", "node"}) == node;
+}
+
+/// Those of its pods; and those that are its directories, of which it reports how they are.
 decision volumes(const attributes& a, text node, const store::view& view) {
+  if ((a.verb == "list" || a.verb == "watch")
+      && a.field_selector == local_volume::selector_of(node))
+    return yes();
+  auto volume = view.get("/registry/core/persistentvolumes/" + a.name);
+  auto own = volume && is_directory_of(volume->value, node);
+  if (own && a.verb == "patch" && a.subresource == "status")
+    return yes();
   if (a.verb != "get" || !a.subresource.empty())
     return no("can only get individual resources of this type");
-  auto volume = view.get("/registry/core/persistentvolumes/" + a.name);
-  if (!volume)
-    return no(unrelated(node));
-  auto ns = api::peek_text(volume->value, {"spec", "claimRef", "namespace"});
-  auto claim = api::peek_text(volume->value, {"spec", "claimRef", "name"});
-  return when(!claim.empty() && pods_refer(view, node, ns, reference::claim, claim),
-              unrelated(node));
+  return when(own || (volume && volume_serves(volume->value, node, view)), unrelated(node));
+}
+
+/// Those of its pods, and those that CSI drivers need on the node for its pods' volumes.
+decision node_secrets(const attributes& a, text node, const store::view& view) {
+  auto out = referenced(a, node, view, reference::secret);
+  if (out.allowed || a.verb != "get" || !a.subresource.empty() || a.name.empty())
+    return out;
+  view.scan({.prefix = "/registry/core/persistentvolumes/", .from = {}, .limit = 0},
+            [&](const store::record_ptr& volume) {
+              text body = volume->value;
+              for (text ref : {"nodeStageSecretRef", "nodePublishSecretRef", "nodeExpandSecretRef"})
+                if (api::peek_text(body, {"spec", "csi", ref, "name"}) == a.name
+                    && api::peek_text(body, {"spec", "csi", ref, "namespace"}) == a.ns
+                    && volume_serves(body, node, view))
+                  out = yes();
+              return !out.allowed;
+            });
+  return out;
 }
 
 decision tokens(const attributes& a, text node, const store::view& view) {
@@ -174,7 +206,7 @@ decision node_decides(const attributes& a, text node, const store::view& view) {
     if (a.plural == "pods")
       return pods(a, node, view);
     if (a.plural == "secrets")
-      return referenced(a, node, view, reference::secret);
+      return node_secrets(a, node, view);
     if (a.plural == "configmaps")
       return referenced(a, node, view, reference::config_map);
     if (a.plural == "persistentvolumeclaims")

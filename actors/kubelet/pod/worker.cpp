@@ -41,6 +41,8 @@ void clean(pointer self) {
   auto& s = self->state;
   if (s.sandboxes_made > 0) // what comes of it is to go too
     return finish(self, step_end::done);
+  if (holds_disks(s))
+    return release_disks(self, [self](step_end how) { finish(self, how); });
   const auto& node = *s.with->node;
   auto what =
     s.object ? remains_of(s.spec, node) : runtime::remains{{node.pods_root + "/" + s.uid}, {}};
@@ -130,6 +132,8 @@ void looked(pointer self) {
     perform_from(self, std::make_shared<const std::vector<step>>(std::move(next.steps)), 0);
     return;
   }
+  if (holds_disks(s) && (s.terminal || is_over(s.spec, s.seen, s.known)))
+    return release_disks(self, [self](step_end how) { finish(self, how); });
   // A little later for each pod: what began together does not look together.
   auto spread = static_cast<std::int64_t>(std::hash<std::string>{}(s.uid) % 1000);
   auto wait = s.with->resync + s.with->resync / 10000 * spread;
@@ -300,6 +304,7 @@ worker_actor::behavior_type worker(pointer self, std::shared_ptr<const worker_se
     [self](const probe_due& m) { probe_now(self, m); },
     [self](const contents_due&) {
       follow_contents(self);
+      follow_disks(self);
       self->after(self->state.with->follow_contents, contents_due{});
     },
     [](const resumed& m) { m.run(); },

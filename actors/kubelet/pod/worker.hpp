@@ -3,6 +3,7 @@
 
 #include "actors/kernel/place.hpp"
 #include "actors/kernel/pool.hpp"
+#include "actors/kubelet/disks/mounter.hpp"
 #include "actors/kubelet/engine/protocol.hpp"
 #include "actors/kubelet/pod/make.hpp"
 #include "actors/kubelet/protocol.hpp"
@@ -37,6 +38,8 @@ struct worker_settings {
   engine::engine_actor engine;
   recorder_actor recorder;
   manager_actor manager;
+  mounting::mounter_actor mounter;
+  std::shared_ptr<const disks::driver> disk_driver; // null: there is no mounter
   std::shared_ptr<kernel::blocking_pool> files; // for the host's calls
   std::shared_ptr<kernel::blocking_pool> probes;
   std::shared_ptr<runtime::host> host;

@@ -59,15 +59,22 @@ struct prepared {
 
 prepared plan_container(const state& s, const container_to_make& what) {
   const auto* sandbox = current(s.seen);
-  auto files = preparation_of(s.spec, *s.with->node, s.known_refs, sandbox->ips, s.tokens);
+  auto spec = s.spec;
+  auto c = what.c;
+  auto devices = s.mounts.places ? mounting::use_disks(*s.mounts.places, *s.object, spec, c)
+                                 : std::vector<runtime::device>{};
+  if (!devices)
+    return {{}, problem("ContainerCreating", devices.error())};
+  auto files = preparation_of(spec, *s.with->node, s.known_refs, sandbox->ips, s.tokens);
   if (!files)
     return {{}, problem("ContainerCreating", files.error())};
   auto services = s.with->services->read();
-  container_inputs in{s.spec,     what.c,       *s.with->node, what.attempt,
+  container_inputs in{spec,       c,            *s.with->node, what.attempt,
                       what.image, s.known_refs, *services,     sandbox->ips};
   auto config = make_container(in);
   if (!config)
     return {{}, problem("CreateContainerConfigError", config.error())};
+  config->devices = std::move(*devices);
   auto parts = subpaths_of(in);
   if (!parts)
     return {{}, problem("CreateContainerConfigError", parts.error())};

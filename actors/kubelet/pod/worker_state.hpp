@@ -21,6 +21,14 @@ struct ending {
   std::vector<std::function<void(const result<kernel::done>&)>> then;
 };
 
+/// The pod's claims, CSI and NFS volumes.
+struct disk_state {
+  std::optional<mounting::disk_places> places; // nothing: they are not known to be mounted
+  instant asked{};
+  duration wait{}; // after the last failure
+  bool released = false;
+};
+
 struct state {
   state() = default;
   std::shared_ptr<const worker_settings> with;
@@ -30,6 +38,7 @@ struct state {
   references known_refs;
   instant refs_read{};
   held_tokens tokens;
+  disk_state mounts;
   std::size_t shown = 0; // a print of what its volumes show
   std::string handler;   // of its RuntimeClass
   runtime::pod_state seen;
@@ -126,6 +135,17 @@ void prepare_container(pointer self, container_to_make made,
 void follow_contents(pointer self);
 /// Reads the ConfigMaps and Secrets that the pod names; `then` when all are answered.
 void fetch_references(pointer self, std::function<void(result<void>)> then);
+
+/// worker_disks.cpp
+/// Whether claims, CSI or NFS volumes have to be mounted before anything starts.
+bool lacks_disks(const state& s);
+/// Whether some may still be mounted.
+bool holds_disks(const state& s);
+/// Both end with `look`; after a failure with an event, and later each time.
+void mount_disks(pointer self, step_done then);
+void release_disks(pointer self, step_done then);
+/// Now and then: volumes grow, and some drivers want to be asked again.
+void follow_disks(pointer self);
 
 /// worker_tokens.cpp
 /// Asks for the tokens that are missing or due; `then` when all are answered. What failed says so

@@ -204,6 +204,11 @@ void carry_out(pointer self, const finish_deletion&, step_done then) {
 } // namespace
 
 void perform(pointer self, const step& s, step_done then) {
+  auto begins = std::holds_alternative<run_sandbox>(s) || std::holds_alternative<start_container>(s);
+  if (begins && lacks_disks(self->state))
+    return mount_disks(self, std::move(then));
+  if (std::holds_alternative<finish_deletion>(s) && holds_disks(self->state))
+    return release_disks(self, std::move(then));
   std::visit([&](const auto& one) { carry_out(self, one, std::move(then)); }, s);
 }
 

@@ -65,6 +65,7 @@ struct container_runtime {
 constexpr duration runtime_start = 30s;
 constexpr std::size_t most_probes = 1000; // under way at once: several for each container
 constexpr std::size_t most_readers = 500; // of logs; a follower is one for as long as it lasts
+constexpr std::size_t most_mounts = 300;  // one for each pod: a driver or a server may hang
 constexpr auto answer_deadline = 10s;
 
 result<void> start_runtime(const settings::node& with, container_runtime& to) {
@@ -166,6 +167,7 @@ private:
   std::shared_ptr<kernel::blocking_pool> probes_ = kernel::make_elastic_pool("probes", most_probes);
   std::shared_ptr<kernel::blocking_pool> network_pool_ = kernel::make_blocking_pool("network", 1);
   std::shared_ptr<kernel::blocking_pool> logs_ = kernel::make_elastic_pool("logs", most_readers);
+  std::shared_ptr<kernel::blocking_pool> mounts_ = kernel::make_elastic_pool("mounts", most_mounts);
   network::drivers network_;
   std::shared_ptr<board<std::string>> network_problem_ = std::make_shared<board<std::string>>();
   container_runtime runtime_;
@@ -315,6 +317,8 @@ result<kernel::tree> node::kubelet_tree() {
   k.machine = facts;
   k.files = files_;
   k.probes = probes_;
+  k.mounts = mounts_;
+  k.disk_driver = runtime_.driver ? disks::make_driver(with_.data_dir) : disks::make_simulated();
   k.network = network_problem_;
   if (runtime_.driver) {
     k.runtime_name = runtime_.is.name;

@@ -1,0 +1,3 @@
+troupe_module(runtime_disks
+  SOURCES driver.cpp simulated.cpp directories.cpp ledger.cpp nfs.cpp ownership.cpp
+  USES runtime_host runtime_csi)
