@@ -20,6 +20,7 @@ pkg_check_modules(GRPC REQUIRED IMPORTED_TARGET grpc++)
 # Its -DNOMINMAX means nothing here, and would make the precompiled header unusable.
 set_target_properties(PkgConfig::GRPC PROPERTIES INTERFACE_COMPILE_OPTIONS "" INTERFACE_COMPILE_DEFINITIONS "")
 pkg_check_modules(NFTABLES REQUIRED IMPORTED_TARGET libnftables)
+find_library(LDNS ldns REQUIRED)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(TCMALLOC REQUIRED IMPORTED_TARGET libtcmalloc_minimal)
 pkg_check_modules(NETLINK REQUIRED IMPORTED_TARGET libnl-route-3.0)

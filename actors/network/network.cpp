@@ -203,7 +203,7 @@ described describe_state(const network_state& s) {
 network_interface::behavior_type behave(pointer self, network_dependencies with) {
   auto& s = self->state;
   s.with = std::move(with);
-  s.known = std::make_unique<picture>(s.with.node);
+  s.known = std::make_unique<picture>(s.with.node, s.with.stand_in);
   if (s.with.drivers.proxy) {
     s.services.from = s.with.services;
     s.slices.from = s.with.slices;

@@ -46,6 +46,7 @@ struct network_dependencies {
   duration retry_most = 5s;
   duration sync = 30s;   // the kernel's state is checked so often
   duration within = 30s; // one piece of work; then it counts as failed
+  std::vector<netd::service_route> stand_in{}; // this node's own: netd/model/stand_in.hpp
 };
 
 /// How is it going?

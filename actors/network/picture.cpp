@@ -62,7 +62,7 @@ void picture::forget_others(kind of, const std::vector<api::event>& present) {
 }
 
 netd::route_changes picture::take_rules() {
-  left_.add(routes_.take_changes());
+  left_.add(stand_in_.beside(routes_.take_changes()));
   return std::exchange(left_, {});
 }
 

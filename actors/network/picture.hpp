@@ -3,6 +3,7 @@
 
 #include "config/api/request.hpp"
 #include "netd/model/routes.hpp"
+#include "netd/model/stand_in.hpp"
 #include "netd/podnet/plan.hpp"
 
 #include <map>
@@ -12,7 +13,8 @@ namespace troupe::network {
 
 class picture {
 public:
-  explicit picture(netd::podnet_options node) : node_(std::move(node)), routes_(node_.node) {}
+  explicit picture(netd::podnet_options node, std::vector<netd::service_route> stand_in = {})
+      : node_(std::move(node)), routes_(node_.node), stand_in_(std::move(stand_in)) {}
 
   enum class kind : std::uint8_t { services, slices, nodes };
   /// `whole`: these are all objects there are of the kind.
@@ -35,6 +37,7 @@ private:
 
   netd::podnet_options node_;
   netd::route_table routes_;
+  netd::stand_in stand_in_;
   netd::route_changes left_{.services = {}, .whole = true};
   std::map<std::string, netd::node_network> nodes_;
   bool services_known_ = false;

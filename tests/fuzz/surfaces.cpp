@@ -13,6 +13,7 @@ std::span<const surface> surfaces() {
                                                 {"batch", run_batch},
                                                 {"selectors", run_selectors},
                                                 {"http", run_http},
+                                                {"dns", run_dns},
                                                 {"tokens", run_tokens},
                                                 {"frames", run_frames},
                                                 {"trace", run_trace}}};

@@ -15,6 +15,8 @@
 #include "actors/main/process/pages.hpp"
 #include "actors/main/process/version.hpp"
 #include "actors/main/up/files.hpp"
+#include "actors/names/names.hpp"
+#include "actors/names/start.hpp"
 #include "actors/network/drivers.hpp"
 #include "config/pki/cluster.hpp"
 #include "config/pki/files.hpp"
@@ -145,6 +147,7 @@ private:
   kernel::tree informers();
   result<kernel::tree> kubelet_tree();
   result<kernel::child> network_child();
+  kernel::child names_child();
   http::response import_image(const http::request& what);
 
   settings::node with_;
@@ -169,6 +172,7 @@ private:
   std::shared_ptr<kernel::blocking_pool> logs_ = kernel::make_elastic_pool("logs", most_readers);
   std::shared_ptr<kernel::blocking_pool> mounts_ = kernel::make_elastic_pool("mounts", most_mounts);
   network::drivers network_;
+  names::started dns_;
   std::shared_ptr<board<std::string>> network_problem_ = std::make_shared<board<std::string>>();
   container_runtime runtime_;
   std::unique_ptr<http::server> https_;
@@ -239,8 +243,10 @@ result<void> node::start_https() {
          to.answer(http::failure_response(
            {.reason = reason::too_many_requests, .message = "too much is being imported"}));
      }});
-  for (auto& p : process_pages(host_.process(), host_.archive(), {},
-                               [kept = certificates_] { return renewal::metrics_of(kept->get()); }))
+  auto metrics = [kept = certificates_, dns = dns_.server] {
+    return renewal::metrics_of(kept->get()) + (dns ? dns->metrics() : "");
+  };
+  for (auto& p : process_pages(host_.process(), host_.archive(), {}, metrics))
     pages.push_back(std::move(p));
   front::page_judge judge = [gate = gate_.handle()](auto what, const api::user& who, auto then) {
     kernel::tell(gate, kubelet::knocked{std::move(what), who, std::move(then)});
@@ -311,6 +317,8 @@ result<kernel::tree> node::kubelet_tree() {
   k.log_bytes = with_.log_max_bytes;
   k.log_files = with_.log_max_files;
   k.cluster_domain = with_.net.dns_domain;
+  if (dns_.server)
+    k.cluster_dns = with_.net.dns_address;
   k.api = api_;
   k.pod_informer = pods_;
   k.service_informer = services_;
@@ -369,10 +377,22 @@ result<kernel::child> node::network_child() {
                                   .pool = network_pool_,
                                   .node = network::podnet_options_of(with_),
                                   .problem = network_problem_,
-                                  .sync = with_.proxy_sync};
+                                  .sync = with_.proxy_sync,
+                                  .stand_in = dns_.routes};
   return kernel::child{.name = "network", .spawn = [d](const kernel::place& at) {
                          return network::spawn_network(at, d);
                        }};
+}
+
+kernel::child node::names_child() {
+  names::names_dependencies d{.services = services_,
+                              .slices = slices_,
+                              .server = dns_.server,
+                              .resolv_conf = with_.dns_upstreams.empty() ? with_.resolv_conf : "",
+                              .own_address = with_.net.dns_address,
+                              .files = files_};
+  return {.name = "dns",
+          .spawn = [d](const kernel::place& at) { return names::spawn_names(at, d); }};
 }
 
 result<kernel::tree> node::tree() {
@@ -391,10 +411,15 @@ result<kernel::tree> node::tree() {
     {.name = "informers", .spawn = kernel::subtree(informers())},
     std::move(network),
     {.name = "kubelet", .spawn = kernel::subtree(std::move(kubelet))}};
+  if (dns_.server)
+    out.children.push_back(names_child());
   return out;
 }
 
 result<int> node::run() {
+  OR_RETURN(dns_, names::start(with_));
+  if (!dns_.remark.empty())
+    std::cerr << "troupe: " << dns_.remark << std::endl;
   CHECK_RETURN(start_runtime(with_, runtime_));
   host_.links().offer(portal_of(trace_.handle()));
   CHECK_RETURN(host_.links().start(std::nullopt));

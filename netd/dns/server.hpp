@@ -1,0 +1,38 @@
+// A node's DNS server: UDP and TCP on a thread of its own, which owns the resolver. A query is no
+// actor's message: it is answered also while actors are restarted, and fills no trace.
+#pragma once
+
+#include "netd/dns/resolver.hpp"
+#include "netd/dns/upstreams.hpp"
+
+#include <memory>
+
+namespace troupe::dns {
+
+struct server_options {
+  std::string address;    // IPv4, of this machine
+  std::uint16_t port = 0; // 0: any that is free
+  /// A CIDR. The node's rules keep strangers away from the port, but they too wait for the
+  /// Services: until those are known, only this network and `address` get answers.
+  std::string pods;
+  zone_options own;
+  cache_options others;
+};
+
+/// Every call may come from any thread and returns at once; changes hold in the order of the calls.
+class server {
+public:
+  /// Fails with the system's reason when it cannot listen there.
+  static result<std::shared_ptr<server>> start(const server_options& with);
+  virtual ~server() = default;
+
+  virtual std::uint16_t port() const = 0;
+  virtual void apply(changes<service> news) = 0;
+  virtual void apply(changes<slice> news) = 0;
+  /// See upstreams::set. Names for which there is nobody are answered with a failure.
+  virtual void forward(name domain, std::vector<upstream> to) = 0;
+  /// Its counters in Prometheus' text format, under CoreDNS' names.
+  virtual std::string metrics() const = 0;
+};
+
+} // namespace troupe::dns
