@@ -94,7 +94,8 @@ std::optional<finding> quota_full(const facts&, const json& o) {
 std::optional<finding> object_condition(const facts& f, const json& o) {
   // Of these types False is what is wrong; of all others nobody can say.
   for (const auto* type :
-       {"Ready", "Available", "Established", "NamesAccepted", "Synced", "Approved"})
+       {"Ready", "Available", "Established", "NamesAccepted", "Synced", "Approved", "AbleToScale",
+        "ScalingActive"})
     if (const auto* c = condition(o, type); c != nullptr && text(*c, {"status"}) != "True")
       return finding{.says = "is not " + std::string{type} + ": " + cut(text(*c, {"message"}), 200),
                      .evidence = {said(f, *c)},

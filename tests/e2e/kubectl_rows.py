@@ -142,7 +142,7 @@ CHANGE = [
     ("scale replicationcontroller old --replicas=2", 0, r"^replicationcontroller/old scaled$"),
     ("scale statefulset db --replicas=2", 0, r"^statefulset\.apps/db scaled$"),
     ("autoscale deployment web --min=1 --max=3 --cpu-percent=80", 0, r"^horizontalpodautoscaler\.autoscaling/web autoscaled$"),
-    ("get hpa web", 0, r"^NAME +REFERENCE +TARGETS +MINPODS +MAXPODS +REPLICAS +AGE\nweb +Deployment/web +(cpu: )?<unknown>/80% +1 +3 +\d+ +\S+$"),
+    ("get hpa web", 0, r"^NAME +REFERENCE +TARGETS +MINPODS +MAXPODS +REPLICAS +AGE\nweb +Deployment/web +(cpu: )?(<unknown>|0%)/80% +1 +3 +\d+ +\S+$"),
 ]
 
 ROLLOUT = [
@@ -272,8 +272,6 @@ ABOUT = [
     ("config get-contexts", 0, r"^CURRENT +NAME +CLUSTER +AUTHINFO +NAMESPACE\n\* +\S+ +\S+ +\S+ +{n}$"),
     ("config set-context other --namespace=x", 0, r'^Context "other" created\.$'),
     ("config delete-context other", 0, r"^deleted context other from "),
-    ("top nodes", 1, r"^error: Metrics API not available$"),
-    ("top pods", 1, r"^error: Metrics API not available$"),
 ]
 
 DESCRIBED = ("deploy/web rs sts/db ds/agent rc/old job/j1 cronjob/cj1 pod/p1 pods svc/s1 ep/s1 endpointslices ingress/i1 cm/c1 secret/g1 sa/sa1 role/r1 "

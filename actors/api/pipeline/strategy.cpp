@@ -54,7 +54,6 @@ constexpr auto without_effect = std::to_array<missing>({
   {registration, "validatingadmissionpolicybindings", "the policy is not enforced"},
   {"", "persistentvolumeclaims", "no controller binds it to a volume"},
   {"", "persistentvolumes", "no controller binds it to a claim"},
-  {"autoscaling", "horizontalpodautoscalers", "no controller scales its target"},
   {"networking.k8s.io", "ingresses", "no controller serves it, unless you run one"},
   {"networking.k8s.io", "networkpolicies", "all traffic is let through"},
   {"networking.k8s.io", "servicecidrs", "addresses are those of serviceClusterIPRange"},

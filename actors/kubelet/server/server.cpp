@@ -26,7 +26,6 @@ namespace {
 using json = nlohmann::json;
 
 constexpr auto ask_deadline = 5s;
-constexpr auto stats_deadline = 20s;
 constexpr auto backend_deadline = 4h; // for an answer to begin: who asked may go before
 constexpr auto stall = 60s;           // a reader that takes nothing for so long is given up
 
@@ -40,13 +39,6 @@ using pointer = kernel::self_ptr<server_actor, server_state>;
 
 void fail(const http::responder& to, reason why, std::string message) {
   to.answer(http::failure_response({.reason = why, .message = std::move(message)}));
-}
-
-void give(const http::responder& to, const json& body) {
-  http::response out;
-  out.fields = {{"Content-Type", "application/json"}};
-  out.body = share(body.dump());
-  to.answer(std::move(out));
 }
 
 /// Nothing when it is not given; fails when it is no number.
@@ -234,48 +226,6 @@ void serve_pods(pointer self, const http::responder& to) {
     });
 }
 
-json usage_json(const runtime::usage& u) {
-  auto time = api::format_time(u.at);
-  return {{"name", u.container_name},
-          {"startTime", time},
-          {"cpu", {{"time", time}, {"usageCoreNanoSeconds", u.cpu_nanoseconds}}},
-          {"memory",
-           {{"time", time},
-            {"workingSetBytes", u.memory_working_set},
-            {"usageBytes", u.memory_usage},
-            {"rssBytes", u.memory_rss}}},
-          {"rootfs", {{"time", time}, {"usedBytes", u.disk_bytes}}}};
-}
-
-json summary_of(const std::string& node, const std::vector<api::object_ptr>& pods,
-                const std::vector<runtime::usage>& used) {
-  auto list = json::array();
-  for (const auto& one : pods) {
-    json entry = {
-      {"podRef", {{"name", one->meta.name}, {"namespace", one->meta.ns}, {"uid", one->meta.uid}}},
-      {"containers", json::array()}};
-    for (const auto& u : used)
-      if (u.pod_uid == one->meta.uid)
-        entry["containers"].push_back(usage_json(u));
-    list.push_back(std::move(entry));
-  }
-  return {{"node", {{"nodeName", node}}}, {"pods", std::move(list)}};
-}
-
-void serve_stats(pointer self, const http::responder& to) {
-  self->ask(self->state.with.engine, engine::ask_usage{}, stats_deadline)
-    .then([self, to](const result<engine::usages>& used) {
-      if (!used)
-        return to.answer(http::failure_response(used.error()));
-      self->ask(self->state.with.manager, find_pods{}, ask_deadline)
-        .then([self, to, used = used->all](const result<found_pods>& r) {
-          if (!r)
-            return to.answer(http::failure_response(r.error()));
-          give(to, summary_of(self->state.with.node->name, r->all, used));
-        });
-    });
-}
-
 /// Opens the stream at the runtime and hands the client over.
 void open_stream(pointer self, const asked& m, const http::target& target,
                  const runtime::pod_state& seen) {
@@ -386,8 +336,6 @@ server_actor::behavior_type server(pointer self, const server_settings& with) {
         serve_log(self, *target, m.to);
       else if (first == "pods" || first == "runningpods")
         serve_pods(self, m.to);
-      else if (first == "stats")
-        serve_stats(self, m.to);
       else
         fail(m.to, reason::not_found, "nothing is served at " + target->path);
     },

@@ -1,10 +1,10 @@
 // What a kubelet answers over HTTPS (port 10250), behind its server's authentication: container
-// logs, the node's pods, usage.
+// logs, the node's pods. (Usage: actors/usage.)
 //
 //   /containerLogs/NS/POD/CONTAINER?follow=&previous=&tailLines=&sinceSeconds=&sinceTime=&timestamps=&limitBytes=
 //   /exec/NS/POD/CONTAINER?command=...&stdin=&stdout=&stderr=&tty=    an upgrade; bytes pass to the
 //   runtime /attach/NS/POD/CONTAINER   /portForward/NS/POD                    likewise /pods
-//   /runningpods   /stats/summary
+//   /runningpods
 //   /proxy/SCHEME/ADDRESS/PORT/PATH    whatever method: passed on to a pod here, or the node itself
 #pragma once
 
@@ -46,6 +46,6 @@ server_actor spawn_server(const kernel::place& at, server_settings with);
 /// The prefixes of paths that `asked` is for.
 inline constexpr const char* server_paths[] = {"/containerLogs", "/exec", "/attach",
                                                "/portForward",   "/pods", "/runningpods",
-                                               "/stats",         "/proxy"};
+                                               "/proxy"};
 
 } // namespace troupe::kubelet

@@ -2,6 +2,7 @@
 
 #include "actors/api/admission/chain.hpp"
 #include "actors/api/aggregation/directory.hpp"
+#include "actors/api/auth/authorize.hpp"
 #include "actors/api/front/front.hpp"
 #include "actors/api/front/webhook.hpp"
 #include "actors/api/http/mapping.hpp"
@@ -28,6 +29,8 @@
 #include "actors/main/process/trace_of_all.hpp"
 #include "actors/main/process/version.hpp"
 #include "actors/storage/open.hpp"
+#include "actors/usage/gatherer.hpp"
+#include "actors/usage/resources.hpp"
 #include "config/pki/cluster.hpp"
 #include "config/pki/files.hpp"
 #include "config/settings/settings.hpp"
@@ -95,6 +98,7 @@ public:
 private:
   result<kernel::tree> tree();
   kernel::child front();
+  kernel::child gatherer();
   kernel::child door();
   kernel::child renewer();
   kernel::child keeper();
@@ -341,6 +345,25 @@ kernel::child master::front() {
           .slot = front_.slot()};
 }
 
+/// Serves metrics.k8s.io.
+kernel::child master::gatherer() {
+  kernel::stable<usage::gatherer_actor> it{host_.process()};
+  aggregated_->add({.group = usage::api_group,
+                    .version = usage::api_version,
+                    .resources = usage::discovery_document(),
+                    .serve = [to = it.handle()](api::request what, auto then) {
+                      kernel::tell(to, usage::figures_wanted{std::move(what), std::move(then)});
+                    }});
+  auto reporter = [this](const std::string& node) {
+    return host_.links().import <usage::reporter_actor>(node, usage::portal_name);
+  };
+  usage::gatherer_dependencies d{wires_.api.back(), authz::internal_user("usage"), reporter};
+  d.keep = std::min(d.keep, with_.hpa_period / 2); // each round has new figures
+  return {.name = "usage",
+          .spawn = [d](const kernel::place& at) { return usage::spawn_gatherer(at, d); },
+          .slot = it.slot()};
+}
+
 result<kernel::tree> master::tree() {
   OR_RETURN(etcd_, open_etcd(with_));
   OR_RETURN(auto keys, sealing_keys(with_));
@@ -353,6 +376,7 @@ result<kernel::tree> master::tree() {
   for (auto& part :
        {front(), door(), members(), backups(), renewer(), keeper(), trace_reader(host_, trace_)})
     edge.push_back(part);
+  edge.push_back(gatherer());
   if (!with_.otlp_endpoint.empty())
     edge.push_back(trace_export(with_.otlp_endpoint, host_.archive(), trace_everywhere()));
   OR_RETURN(auto chain, admission::make_chain(with_.enable_admission, with_.disable_admission));

@@ -18,6 +18,7 @@
 #include "actors/names/names.hpp"
 #include "actors/names/start.hpp"
 #include "actors/network/drivers.hpp"
+#include "actors/usage/meter.hpp"
 #include "config/pki/cluster.hpp"
 #include "config/pki/files.hpp"
 #include "runtime/containerd/server.hpp"
@@ -165,6 +166,7 @@ private:
   kernel::stable<client::informer_actor> nodes_;
   kernel::stable<kubelet::server_actor> server_;
   kernel::stable<kubelet::gate_actor> gate_;
+  kernel::stable<usage::meter_actor> meter_{host_.process()};
   kernel::stable<trace_reader_actor> trace_;
   std::shared_ptr<kernel::blocking_pool> files_ = kernel::make_blocking_pool("files", 2);
   std::shared_ptr<kernel::blocking_pool> probes_ = kernel::make_elastic_pool("probes", most_probes);
@@ -235,6 +237,12 @@ result<void> node::start_https() {
   std::vector<front::page_entry> pages;
   for (const char* prefix : kubelet::server_paths)
     pages.push_back({.prefix = prefix, .anonymous = false, .serve = ask_kubelet});
+  auto ask_meter = [meter = meter_.handle()](const http::request& what, const api::user&,
+                                             const http::responder& to) {
+    kernel::tell(meter, kubelet::asked{std::make_shared<const http::request>(what), to});
+  };
+  for (const char* prefix : usage::meter_paths)
+    pages.push_back({.prefix = prefix, .anonymous = false, .serve = ask_meter});
   pages.push_back(
     {.prefix = "/troupe/import",
      .anonymous = false,
@@ -360,6 +368,11 @@ result<kernel::tree> node::kubelet_tree() {
     {.name = "server",
      .spawn = [serves](const kernel::place& at) { return kubelet::spawn_server(at, serves); },
      .slot = server_.slot()});
+  usage::meter_dependencies reads{parts.manager, parts.engine, parts.facts, host, files_};
+  parts.tree.children.push_back(
+    {.name = "meter",
+     .spawn = [reads](const kernel::place& at) { return usage::spawn_meter(at, reads); },
+     .slot = meter_.slot()});
   kubelet::gate_settings admits{.node = with_.name, .api = api_.handle()};
   parts.tree.children.push_back(
     {.name = "gate",
@@ -422,6 +435,7 @@ result<int> node::run() {
     std::cerr << "troupe: " << dns_.remark << std::endl;
   CHECK_RETURN(start_runtime(with_, runtime_));
   host_.links().offer(portal_of(trace_.handle()));
+  host_.links().offer(usage::meter_portal(meter_.handle()));
   CHECK_RETURN(host_.links().start(std::nullopt));
   OR_RETURN(masters_, node_masters::start(with_, secrets_.ca_pem, host_.links()));
   CHECK_RETURN(start_https());
