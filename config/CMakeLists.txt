@@ -6,7 +6,7 @@ if(NOT TROUPE_UNITY)
   target_precompile_headers(config_pch PRIVATE pch.hpp)
 endif()
 
-foreach(part base batch bootstrap schema api api/views codec versions settings pki kubeconfig)
+foreach(part base batch bootstrap schema api api/views codec cel versions settings pki kubeconfig)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})
   endif()
