@@ -5,7 +5,9 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <re2/re2.h>
+#include <set>
 
 namespace troupe::schema {
 namespace {
@@ -271,6 +273,8 @@ public:
     }
     if (of.within && !value.is_null())
       bounds_checker{found}.check(path, *of.within, value);
+    if (old && path.empty()) // an object keeps its name
+      std::erase_if(found, [](const cause& c) { return c.field.starts_with("metadata."); });
     if (of.embedded && value.is_object() && !path.empty())
       check_embedded(path, value);
     check_parts(path, of, value, old);
@@ -306,14 +310,20 @@ private:
   }
 
   void check_entries(const std::string& path, const type& of, const json& value, const json* old) {
-    std::vector<json> seen;
+    std::set<json> seen;
+    std::map<json, const json*> before;
+    if (of.list == list_kind::map && old && old->is_array())
+      for (const auto& entry : *old)
+        if (entry.is_object())
+          before.emplace(keys_of(of, entry), &entry);
     for (std::size_t i = 0; i < value.size(); ++i) {
       const auto& entry = value[i];
       const json* was = nullptr;
       if (of.list == list_kind::map && entry.is_object()) {
         auto keys = keys_of(of, entry);
         note_twice(indexed(path, i), seen, keys);
-        was = same_keys(of, old, keys);
+        if (auto same = before.find(keys); same != before.end())
+          was = same->second;
       } else if (of.list == list_kind::set) {
         note_twice(indexed(path, i), seen, entry);
       }
@@ -321,20 +331,9 @@ private:
     }
   }
 
-  void note_twice(const std::string& path, std::vector<json>& seen, const json& what) {
-    if (std::find(seen.begin(), seen.end(), what) != seen.end())
+  void note_twice(const std::string& path, std::set<json>& seen, const json& what) {
+    if (!seen.insert(what).second)
       found.push_back({path, "FieldValueDuplicate", "Duplicate value: " + shown(what)});
-    else
-      seen.push_back(what);
-  }
-
-  static const json* same_keys(const type& of, const json* old, const json& keys) {
-    if (!old || !old->is_array())
-      return nullptr;
-    for (const auto& entry : *old)
-      if (entry.is_object() && keys_of(of, entry) == keys)
-        return &entry;
-    return nullptr;
   }
 
   std::size_t limit_;

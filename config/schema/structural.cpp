@@ -1,7 +1,11 @@
 #include "config/schema/structural.hpp"
 
+#include "config/schema/published.hpp"
+#include "config/schema/rule_list.hpp"
+
 #include <algorithm>
 #include <re2/re2.h>
+#include <unordered_map>
 
 namespace troupe::schema {
 namespace {
@@ -103,14 +107,23 @@ bool says_something(const bounds& b) {
   return b.minimum || b.maximum || b.multiple_of || b.min_length || b.max_length || b.min_items
          || b.max_items || b.min_properties || b.max_properties || b.matches || !b.format.empty()
          || !b.values.empty() || !b.required.empty() || !b.all_of.empty() || !b.any_of.empty()
-         || !b.one_of.empty() || !b.none_of.empty();
+         || !b.one_of.empty() || !b.none_of.empty() || b.rules || !b.properties.empty();
+}
+
+std::shared_ptr<const rule_list> rules_of(const json& schema, const type& of) {
+  auto out = std::make_shared<rule_list>();
+  out->written = part(schema, "x-kubernetes-validations");
+  std::copy_if(of.fields.begin(), of.fields.end(), std::back_inserter(out->fields),
+               [](const field& f) { return rules_in(*f.of); });
+  auto below = !out->fields.empty() || (of.element && rules_in(*of.element));
+  return below || !out->written.empty() ? out : nullptr;
 }
 
 class compiler {
 public:
   compiler(arena& in, const type& meta) : in_(in), meta_(meta) {}
 
-  type& compile(const json& schema) {
+  type& compile(const json& schema, bool root = false) {
     auto& out = in_.make_type();
     out.literal = true;
     out.nullable = flag(schema, "nullable");
@@ -131,7 +144,14 @@ public:
                  : named == "number"  ? shape::number
                  : named == "boolean" ? shape::boolean
                                       : shape::any;
-    if (auto b = bounds_of(schema, false); says_something(b)) {
+    auto b = bounds_of(schema, false);
+    b.rules = rules_of(schema, out);
+    if (const auto& meta = part(part(schema, "properties"), "metadata");
+        root && meta.contains("properties")) // of name and generateName
+      b.properties.push_back({"metadata", bounds_of(meta, true)});
+    if (out.embedded && out.what == shape::object)
+      complete(out);
+    if (says_something(b)) {
       auto& kept = in_.make_bounds();
       kept = std::move(b);
       out.within = &kept;
@@ -155,6 +175,29 @@ public:
   }
 
 private:
+  /// One type for all parts that differ in their descriptions only: generated schemas repeat much.
+  const type* shared(const json& schema) {
+    auto& known = by_place_[&schema];
+    if (known)
+      return known;
+    auto number_of = [&](const json& inner) {
+      return std::to_string(reinterpret_cast<std::uintptr_t>(shared(inner))) + ",";
+    };
+    std::string content;
+    for (const auto& [key, said] : schema.items())
+      if (key == "properties")
+        for (const auto& [name, one] : said.items())
+          content += std::to_string(name.size()) + ":" + name + number_of(one);
+      else if (key == "items" || key == "additionalProperties")
+        content += key + number_of(said);
+      else if (key != "description")
+        content += key + said.dump() + ",";
+    auto& same = by_content_[content + (schema.contains("properties") ? "{}" : "")];
+    if (!same)
+      same = &compile(schema);
+    return known = same;
+  }
+
   static field member(std::string_view name, const type* of) {
     field out;
     out.name = name;
@@ -168,7 +211,7 @@ private:
     const auto& named = part(schema, "properties");
     if (!others.is_null() && !named.is_object()) {
       out.what = shape::map;
-      out.element = &compile(others.is_object() ? others : json::object());
+      out.element = shared(others);
       return;
     }
     out.what = shape::object;
@@ -177,21 +220,18 @@ private:
     std::vector<field> all;
     if (named.is_object())
       for (const auto& [name, one] : named.items()) {
-        auto f = member(in_.keep(name), &compile(one));
+        auto f = member(in_.keep(name), shared(one));
         f.required = std::find(required.begin(), required.end(), name) != required.end();
         if (auto at = one.find("default"); at != one.end() && !at->is_null())
           f.default_json = in_.keep(at->dump());
         all.push_back(f);
       }
     out.fields = in_.keep(std::move(all));
-    if (out.embedded)
-      complete(out);
   }
 
   void make_array(const json& schema, type& out) {
     out.what = shape::array;
-    const auto& each = part(schema, "items");
-    out.element = &compile(each.is_object() ? each : json::object());
+    out.element = shared(part(schema, "items"));
     auto kind = text(schema, "x-kubernetes-list-type");
     out.list = kind == "map" ? list_kind::map : kind == "set" ? list_kind::set : list_kind::atomic;
     if (out.list == list_kind::map)
@@ -200,6 +240,8 @@ private:
 
   arena& in_;
   const type& meta_;
+  std::unordered_map<const json*, const type*> by_place_;
+  std::unordered_map<std::string, const type*> by_content_;
 };
 
 /// The schema as clients read it: with what every object has.
@@ -208,15 +250,11 @@ json published(const json& schema) {
   auto& all = out["properties"];
   if (!all.is_object())
     all = json::object();
-  auto say = [&](const char* name, const char* what) {
-    auto& one = all[name];
-    if (!one.is_object())
-      one = json::object();
-    one["type"] = "string";
-    one["description"] = what;
-  };
-  say("apiVersion", "APIVersion defines the versioned schema of this representation of an object.");
-  say("kind", "Kind is a string value representing the REST resource this object represents.");
+  for (const char* name : {"apiVersion", "kind"}) {
+    if (!all[name].is_object())
+      all[name] = json::object();
+    all[name]["type"] = "string";
+  }
   all.erase("metadata"); // a reference, which the documents make in their own dialect
   return out;
 }
@@ -243,14 +281,14 @@ std::span<const subresource> arena::keep(std::vector<subresource> all) {
 
 const type* type_of_root(arena& in, const json& schema, const type& meta, std::string_view name) {
   compiler c{in, meta};
-  auto& out = c.compile(schema);
+  auto& out = c.compile(schema, true);
   if (out.what != shape::object) { // nothing is said of its members
     out.what = shape::object;
     out.untyped = false;
   }
   c.complete(out);
   out.name = in.keep(std::string{name});
-  out.published = in.keep(published(schema).dump());
+  out.published = in.keep(packed_schema(published(schema).dump()));
   return &out;
 }
 

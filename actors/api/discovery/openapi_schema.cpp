@@ -1,6 +1,7 @@
 // Types as OpenAPI schemas.
 #include "actors/api/discovery/openapi_parts.hpp"
 #include "actors/api/discovery/texts.hpp"
+#include "config/schema/published.hpp"
 
 #include <algorithm>
 #include <map>
@@ -124,7 +125,7 @@ void simplify(tree& schema) {
 
 /// A custom kind's schema as its definition has it.
 tree published_schema(const type& of, const dialect& how) {
-  auto out = tree::parse(of.published);
+  auto out = tree::parse(schema::published_text(of));
   if (!how.three)
     simplify(out);
   if (const auto* meta = of.find("metadata"))
