@@ -1,4 +1,4 @@
-foreach(part patch apply pod_security rules auth fairness meters audit pipeline matching webhooks admission discovery http outbound aggregation worker front policy)
+foreach(part patch apply pod_security rules auth fairness meters audit pipeline matching expressions webhooks admission discovery http outbound aggregation worker front policy)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})
   endif()

@@ -27,9 +27,9 @@
   plugin(deny_service_external_ips);                                                               \
   plugin(pod_topology_labels);                                                                     \
   plugin(pending_initializers);                                                                    \
-  place("MutatingAdmissionPolicy", on);                                                            \
+  plugin(mutating_admission_policy);                                                               \
   plugin(mutating_admission_webhook);                                                              \
-  place("ValidatingAdmissionPolicy", on);                                                          \
+  plugin(validating_admission_policy);                                                             \
   plugin(validating_admission_webhook);                                                            \
   plugin(resource_quota)
 
@@ -43,7 +43,6 @@ ADMISSION_CHAIN(DECLARED, NOTHING);
 
 namespace {
 
-constexpr bool on = true;
 constexpr bool off = false;
 
 /// What was once a plugin's name and always runs: nobody gives away what they do not hold

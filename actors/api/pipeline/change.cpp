@@ -2,6 +2,7 @@
 
 #include "actors/api/pipeline/configured.hpp"
 #include "actors/api/pipeline/escalation.hpp"
+#include "actors/api/rules/cel_rules.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "actors/api/rules/rules.hpp"
 #include "config/schema/conversion.hpp"
@@ -213,6 +214,7 @@ result<void> validate(const context& c, const json& tree, const json* old) {
           return e.field == wrong.field && e.type == wrong.type;
         }))
       errors.add(wrong);
+  rules::check_by_rules(*c.of.of, tree, old, errors);
   if (errors.empty())
     return {};
   return rules::invalid(c.of, tree.at("metadata").value("name", ""), errors);

@@ -48,10 +48,6 @@ struct missing {
   text group, plural, why;
 };
 constexpr auto without_effect = std::to_array<missing>({
-  {registration, "mutatingadmissionpolicies", "the policy is not enforced"},
-  {registration, "mutatingadmissionpolicybindings", "the policy is not enforced"},
-  {registration, "validatingadmissionpolicies", "the policy is not enforced"},
-  {registration, "validatingadmissionpolicybindings", "the policy is not enforced"},
   {"", "persistentvolumeclaims", "no controller binds it to a volume"},
   {"", "persistentvolumes", "no controller binds it to a claim"},
   {"networking.k8s.io", "ingresses", "no controller serves it, unless you run one"},

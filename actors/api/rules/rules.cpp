@@ -1,6 +1,7 @@
 // Which rules belong to which kind.
 #include "actors/api/rules/rules.hpp"
 
+#include "actors/api/rules/admission_policies.hpp"
 #include "actors/api/rules/defaults.hpp"
 #include "actors/api/rules/kinds.hpp"
 #include "actors/api/rules/names.hpp"
@@ -39,7 +40,11 @@ constexpr auto table = std::to_array<kind_rules>({
   {"", "secrets", check_secret, default_secret},
   {"", "services", check_service, default_service, dns_1035_label},
   {"admissionregistration.k8s.io", "initializerconfigurations", check_initializer_configuration},
+  {"admissionregistration.k8s.io", "mutatingadmissionpolicies", check_admission_policy},
+  {"admissionregistration.k8s.io", "mutatingadmissionpolicybindings", check_policy_binding},
   {"admissionregistration.k8s.io", "mutatingwebhookconfigurations", check_webhook_configuration},
+  {"admissionregistration.k8s.io", "validatingadmissionpolicies", check_admission_policy},
+  {"admissionregistration.k8s.io", "validatingadmissionpolicybindings", check_policy_binding},
   {"admissionregistration.k8s.io", "validatingwebhookconfigurations", check_webhook_configuration},
   {"apiextensions.k8s.io", "customresourcedefinitions", check_custom_definition,
    default_custom_definition},

@@ -1,6 +1,7 @@
 // Kubernetes' rules for schemas of custom kinds, in its words.
 #include "actors/api/rules/structural.hpp"
 
+#include "actors/api/rules/cel_rules.hpp"
 #include "config/schema/structural.hpp"
 #include "config/schema/walk.hpp"
 
@@ -39,10 +40,6 @@ void check_unsupported(const json& s, const field_path& at, field_errors& out) {
     out.forbidden(at / "uniqueItems",
                   "uniqueItems cannot be set to true since the runtime complexity becomes "
                   "quadratic");
-  if (const auto& rules = member(s, "x-kubernetes-validations"); rules.is_array() && !rules.empty())
-    out.forbidden(at / "x-kubernetes-validations",
-                  "CEL rules are not evaluated by this server, and a rule that is not evaluated "
-                  "would be no rule: use the schema's own validations, or a webhook");
 }
 
 void check_pattern(const json& s, const field_path& at, field_errors& out) {
@@ -246,7 +243,7 @@ void check_alternatives(const json& s, const json* structure, const field_path& 
 void check_nested(const json& v, const json* structure, const field_path& at, field_errors& out) {
   check_pattern(v, at, out);
   check_unsupported(v, at, out);
-  constexpr std::array<std::pair<const char*, const char*>, 12> banned{{
+  constexpr std::array<std::pair<const char*, const char*>, 13> banned{{
     {"type", "must be empty to be structural"},
     {"title", "must be empty to be structural"},
     {"description", "must be empty to be structural"},
@@ -259,6 +256,7 @@ void check_nested(const json& v, const json* structure, const field_path& at, fi
     {"x-kubernetes-list-type", "must be undefined to be structural"},
     {"x-kubernetes-list-map-keys", "must be empty to be structural"},
     {"x-kubernetes-map-type", "must be undefined to be structural"},
+    {"x-kubernetes-validations", "must be empty to be structural"},
   }};
   for (const auto& [key, why] : banned)
     if (const auto& given = member(v, key);
@@ -343,12 +341,19 @@ private:
   field_errors& out_;
 };
 
+bool has_rules(const json& s) {
+  return s.is_object()
+         && (s.contains("x-kubernetes-validations") || std::any_of(s.begin(), s.end(), has_rules));
+}
+
+const schema::type& metadata_type() {
+  return *schema::built_in()->definition("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta");
+}
+
 /// Defaults are what the schema takes, and nothing that would be pruned.
 class defaults {
 public:
-  explicit defaults(field_errors& out)
-      : out_(out)
-      , meta_(*schema::built_in()->definition("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")) {}
+  explicit defaults(field_errors& out) : out_(out), meta_(metadata_type()) {}
 
   void check(const json& s, const field_path& at) {
     if (!s.is_object())
@@ -372,7 +377,10 @@ private:
     if (kept != value)
       out_.invalid(at, value, "must not have unspecified fields");
     schema::apply_defaults(*of, kept);
-    for (auto& wrong : schema::check_values(*of, kept)) {
+    auto faults = schema::check_values(*of, kept);
+    if (faults.empty() && out_.empty())
+      check_by_rules(*of, kept, nullptr, out_, at);
+    for (auto& wrong : faults) {
       auto where = wrong.field.empty() || wrong.field == "<nil>"
                      ? at.text()
                      : at.text() + (wrong.field.front() == '[' ? "" : ".") + wrong.field;
@@ -389,8 +397,13 @@ private:
 void check_structural(const json& schema, const field_path& at, field_errors& out) {
   auto before = out.causes().size();
   structure{out}.check(schema, level::root, at, 0);
-  if (out.causes().size() == before) // a type can be made of it
-    defaults{out}.check(schema, at);
+  if (out.causes().size() != before) // no type can be made of it
+    return;
+  if (has_rules(schema)) {
+    schema::arena held;
+    check_rules_of_schema(*schema::type_of_root(held, schema, metadata_type(), {}), at, out);
+  }
+  defaults{out}.check(schema, at);
 }
 
 const json* schema_at(const json& root, const std::vector<std::string>& path) {

@@ -1,5 +1,6 @@
 #include "actors/api/rules/webhooks.hpp"
 
+#include "actors/api/rules/admission_policies.hpp"
 #include "actors/api/rules/names.hpp"
 #include "config/schema/conversion.hpp"
 
@@ -77,6 +78,7 @@ void check_webhook(const json& hook, const field_path& at, field_errors& out) {
   check_one_to(hook, "timeoutSeconds", 30, at, out);
   for (const char* key : {"namespaceSelector", "objectSelector"})
     check_label_selector(member(hook, key), at / key, out);
+  check_match_conditions(member(hook, "matchConditions"), at / "matchConditions", out);
   check_client_config(member(hook, "clientConfig"), at / "clientConfig", out);
   check_review_versions(member(hook, "admissionReviewVersions"), at / "admissionReviewVersions",
                         out);

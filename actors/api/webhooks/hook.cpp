@@ -23,6 +23,7 @@ std::vector<hook> read_hooks(const json& configuration) {
        .name = text_of(one, "name"),
        .id = id_start + std::to_string(out.size()),
        .about = matching::read_criteria(one),
+       .conditions = expressions::match_conditions{member(one, "matchConditions")},
        .server = std::make_shared<const json>(member(one, "clientConfig")),
        .review_version = schema::review_version_of(member(one, "admissionReviewVersions")),
        .within = std::chrono::seconds{std::clamp<std::int64_t>(seconds, 1, 30)},

@@ -1,6 +1,7 @@
 // One admission webhook of a configuration, and what it is asked.
 #pragma once
 
+#include "actors/api/expressions/conditions.hpp"
 #include "actors/api/matching/match.hpp"
 #include "actors/api/pipeline/calls.hpp"
 
@@ -13,6 +14,7 @@ struct hook {
   std::string name;
   std::string id; // differs among all webhooks
   matching::criteria about;
+  expressions::match_conditions conditions{};
   std::shared_ptr<const json> server; // clientConfig
   std::string review_version;         // "v1" or "v1beta1"
   duration within{};

@@ -90,7 +90,10 @@ result<void> consult(const std::vector<turn>& all, admission& a) {
 /// The version in which the webhook wants this request; null: not at all.
 result<const schema::resource*> wanted_by(const hook& h, const admission& a) {
   const auto* as = pipeline::is_due(a, h.id) ? matching::match(h.about, a) : nullptr;
-  return as;
+  auto meant = as ? h.conditions.hold(a, *as) : result<bool>{false};
+  if (!meant && !h.fails_open)
+    return pipeline::forbidden(*a.in, matching::object_name(a), meant.error().message);
+  return meant.value_or(false) ? as : nullptr;
 }
 
 result<void> admit(const configurations& known, admission& a) {

@@ -148,6 +148,13 @@ constexpr auto full_webhooks = R"([{"name":"a.example.com","admissionReviewVersi
   "namespaceSelector":{"matchLabels":{"a":"b"}},"objectSelector":{"matchLabels":{"c":"d"}},
   "rules":[{"operations":["CREATE"],"apiGroups":["a"],"apiVersions":["b"],"resources":["c"],
             "scope":"Cluster"}]}])";
+constexpr auto full_match = R"({"matchPolicy":"Exact",
+  "namespaceSelector":{"matchLabels":{"a":"b"}},"objectSelector":{"matchLabels":{"c":"d"}},
+  "resourceRules":[{"operations":["CREATE"],"apiGroups":["a"],"apiVersions":["b"],
+                    "resources":["c"],"resourceNames":["d"],"scope":"Cluster"}],
+  "excludeResourceRules":[{"operations":["UPDATE"],"apiGroups":["e"],"apiVersions":["f"],
+                           "resources":["g"],"resourceNames":["h"],"scope":"*"}]})";
+constexpr auto named_expressions = R"([{"name":"a","expression":"true"}])";
 constexpr hint hints[] = {
   {"PersistentVolumeClaim", "/spec/resources", R"({"requests":{"storage":"1Gi"}})"},
   {"PersistentVolume", "/spec/capacity", R"({"storage":"1Gi"})"},
@@ -235,6 +242,22 @@ constexpr hint hints[] = {
   {"InitializerConfiguration", "/initializers/0/name", R"("a.example.com")"},
   {"MutatingWebhookConfiguration", "/webhooks", full_webhooks},
   {"ValidatingWebhookConfiguration", "/webhooks", full_webhooks},
+  {"MutatingAdmissionPolicy", "/spec/matchConstraints", full_match},
+  {"MutatingAdmissionPolicy", "/spec/matchConditions", named_expressions},
+  {"MutatingAdmissionPolicy", "/spec/variables", named_expressions},
+  {"MutatingAdmissionPolicy", "/spec/mutations",
+   R"([{"patchType":"JSONPatch","jsonPatch":{"expression":"[]"}},
+       {"patchType":"ApplyConfiguration","applyConfiguration":{"expression":"Object{}"}}])"},
+  {"MutatingAdmissionPolicyBinding", "/spec/matchResources", full_match},
+  {"ValidatingAdmissionPolicy", "/spec/matchConstraints", full_match},
+  {"ValidatingAdmissionPolicy", "/spec/matchConditions", named_expressions},
+  {"ValidatingAdmissionPolicy", "/spec/variables", named_expressions},
+  {"ValidatingAdmissionPolicy", "/spec/validations",
+   R"([{"expression":"true","message":"a","messageExpression":"'b'","reason":"Forbidden"}])"},
+  {"ValidatingAdmissionPolicy", "/spec/auditAnnotations",
+   R"([{"key":"a","valueExpression":"'b'"}])"},
+  {"ValidatingAdmissionPolicyBinding", "/spec/validationActions", R"(["Deny","Audit"])"},
+  {"ValidatingAdmissionPolicyBinding", "/spec/matchResources", full_match},
   {"Event", "/type", R"("Normal")"},
   {"Event", "/deprecatedCount", ""}, // refused beside eventTime, as the next
   {"Event", "/deprecatedFirstTimestamp", ""},

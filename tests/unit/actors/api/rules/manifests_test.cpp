@@ -22,17 +22,6 @@ std::string text_at(const json& tree, const char* pointer) {
   return tree.contains(at) && tree[at].is_string() ? tree[at].get<std::string>() : std::string{};
 }
 
-/// Whether a definition is refused only for what this server does not evaluate yet.
-bool lacks_a_feature(const answer& done) {
-  const auto causes = done.body.value("details", json::object()).value("causes", json::array());
-  return done.code == 422 && !causes.empty()
-         && std::all_of(causes.begin(), causes.end(), [](const json& c) {
-              auto field = c.value("field", "");
-              return field.ends_with(".x-kubernetes-validations")
-                     || field.starts_with("spec.conversion");
-            });
-}
-
 class installation {
 public:
   /// What came of an object: "" when that is what Kubernetes does.
@@ -50,7 +39,7 @@ public:
     auto served = world_.kinds->all(*world_.store.view());
     const auto* of = served->by_kind(group, version.substr(slash + 1), kind);
     if (!of)
-      return {}; // its definition is refused, or not in the file
+      return {}; // its definition is not in the file
     auto ns = text_at(object, "/metadata/namespace");
     if (of->namespaced)
       make_namespace(ns.empty() ? ns = "default" : ns);
@@ -58,7 +47,7 @@ public:
                             of->namespaced ? ns : "", object);
     if (done.code == 201 && kind == "CustomResourceDefinition")
       establish(done.body);
-    if (done.code == 201 || done.code == 409 || lacks_a_feature(done))
+    if (done.code == 201 || done.code == 409)
       return {};
     return kind + " " + text_at(object, "/metadata/name") + ": " + done.message().substr(0, 600)
            + "\n";
