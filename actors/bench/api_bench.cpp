@@ -68,6 +68,26 @@ std::vector<api_case> cases() {
   };
 }
 
+/// Measured only when it is named: the policies stay.
+constexpr auto policies_case = "create_pod_20_policies";
+
+/// Twenty with their bindings; each looks at every pod and its containers.
+result<void> add_policies(session& all) {
+  return all.fill(2 * 20, [&](std::size_t client, std::uint64_t n, finish to) {
+    auto name = "policy-" + std::to_string(n / 2);
+    auto binding = R"("policyName":")" + name + R"(","validationActions":["Deny"])";
+    const std::string policy = R"json("matchConstraints":{"resourceRules":[{"apiGroups":[""],
+      "apiVersions":["v1"],"operations":["CREATE"],"resources":["pods"]}]},"validations":[
+      {"expression":"object.metadata.labels.app.matches('^[a-z]+$')"},
+      {"expression":"object.spec.containers.all(c, c.image.startsWith('registry.'))"}])json";
+    const std::string start = "/apis/admissionregistration.k8s.io/v1/validatingadmission";
+    auto body =
+      R"({"metadata":{"name":")" + name + R"("},"spec":{)" + (n % 2 == 0 ? policy : binding) + "}}";
+    all.api().send(client, request_of(start + (n % 2 == 0 ? "policies" : "policybindings"), body),
+                   201, std::move(to));
+  });
+}
+
 } // namespace
 
 std::vector<std::string> api_cases(std::uint32_t config_maps) {
@@ -76,6 +96,7 @@ std::vector<std::string> api_cases(std::uint32_t config_maps) {
   for (const auto& c : cases())
     out.push_back(c.name);
   out.emplace_back(list_pods_case);
+  out.emplace_back(policies_case);
   return out;
 }
 
@@ -89,7 +110,11 @@ result<std::vector<row>> run_api(const options& with) {
   }
   CHECK_RETURN(all->measure_memory(out));
   bool filled = false;
-  for (const auto& c : cases()) {
+  for (auto& c : cases()) {
+    if (with.only == policies_case && c.name == "create_pod") {
+      CHECK_RETURN(add_policies(*all));
+      c.name = policies_case;
+    }
     if (!all->wants(c.name))
       continue;
     if (!std::exchange(filled, true)) {

@@ -1,0 +1,3 @@
+add_executable(bench_custom_rules rules_bench.cpp)
+target_link_libraries(bench_custom_rules PRIVATE api_rules)
+troupe_precompiled(bench_custom_rules config_pch)
