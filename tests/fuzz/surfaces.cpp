@@ -5,12 +5,14 @@
 namespace troupe::fuzz {
 
 std::span<const surface> surfaces() {
-  static constexpr std::array<surface, 12> all{{{"json", run_json},
+  static constexpr std::array<surface, 14> all{{{"json", run_json},
                                                 {"yaml", run_yaml},
                                                 {"protobuf", run_protobuf},
                                                 {"patches", run_patches},
                                                 {"apply", run_apply},
                                                 {"batch", run_batch},
+                                                {"cel_syntax", run_cel_syntax},
+                                                {"cel_programs", run_cel_programs},
                                                 {"selectors", run_selectors},
                                                 {"http", run_http},
                                                 {"dns", run_dns},

@@ -1,9 +1,9 @@
 // Timestamps, of the years 1 to 9999, and durations, of 292 years either way.
+#include "config/batch/cron.hpp"
 #include "config/cel/library/shared.hpp"
 
 #include <absl/time/time.h>
 #include <array>
-#include <filesystem>
 #include <re2/re2.h>
 
 namespace troupe::cel {
@@ -46,17 +46,10 @@ value read_duration(std::string_view given) {
 /// A time as the clocks of a zone show it: "+05:30", or a name of the machine's zone tables.
 std::optional<absl::CivilSecond> on_clocks_of(const std::string& zone, absl::Time t) {
   static const re2::RE2 offset{R"([-+]?([01]?\d|2[0-3]):([0-5]\d))"};
-  static const re2::RE2 name{R"([A-Z][-+\w]{0,30}(/[-+\w]{1,30}){0,2})"};
   auto found = absl::UTCTimeZone();
-  std::error_code ignored;
   if (int hours = 0, minutes = 0; re2::RE2::FullMatch(zone, offset, &hours, &minutes))
     t += absl::Minutes(60 * hours + minutes) * (zone[0] == '-' ? -1 : 1);
-  else if (!zone.empty()
-           && zone != "UTC"
-           // Abseil would remember every unknown name
-           && !(re2::RE2::FullMatch(zone, name)
-                && std::filesystem::is_regular_file("/usr/share/zoneinfo/" + zone, ignored)
-                && absl::LoadTimeZone(zone, &found)))
+  else if (!zone.empty() && !(batch::check_zone(zone) && absl::LoadTimeZone(zone, &found)))
     return std::nullopt;
   return absl::ToCivilSecond(t, found);
 }
