@@ -68,16 +68,11 @@ std::vector<const record*> way_of(const facts& f, const record& request) {
   }
 }
 
-/// Whom a token names is known to the worker alone, which the arrival calls.
+/// Whom a token names is in the record of the arrival, its last cause.
 std::string user_of(const facts& f, const record& request) {
-  for (const auto& r : f.records)
-    if (!r.user.empty() && r.verb.empty() && !request.causes.empty()
-        && std::ranges::count(r.causes, request.causes.back()) != 0)
-      return r.user;
-  for (const auto* r : way_of(f, request))
-    if (!r->user.empty() && r->verb.empty() && request.user.starts_with('('))
-      return r->user;
-  return request.user;
+  auto arrival =
+    std::ranges::find(f.records, request.causes.empty() ? 0 : request.causes.back(), &record::id);
+  return arrival == f.records.end() || arrival->user.empty() ? request.user : arrival->user;
 }
 
 void tell_slowest(const facts& f, const record& request, answer& out) {

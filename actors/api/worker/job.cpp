@@ -7,11 +7,14 @@
 #include "actors/api/worker/held.hpp"
 #include "actors/api/worker/outside.hpp"
 #include "actors/api/worker/state.hpp"
-#include "actors/kernel/trace/asker.hpp"
+#include "actors/kernel/trace/remark.hpp"
 
 #include <memory>
 
 namespace troupe::api_worker {
+
+struct identified {}; // in the trace; one message may bring the view for many users' requests
+
 namespace {
 
 constexpr duration storage_patience = client::call_deadline - 1s;
@@ -154,8 +157,10 @@ result<void> judge(pointer self, const job_ptr& j) {
       t->acting = known.who;
   }
   if (!r.shown.token.empty() || r.shown.as) // what its connection says is not who it is
-    kernel::trace::asked_by(
-      {.user = known.by ? known.by->name + " as " + known.who.name : known.who.name});
+    kernel::trace::remark(
+      typeid(identified),
+      {.by = {.user = known.by ? known.by->name + " as " + known.who.name : known.who.name},
+       .leads_on = true});
   j->core.asked_by(std::move(known.who));
   return authz::authorize(r, view, *s.roles, r.trail ? &r.trail->reason : nullptr);
 }

@@ -11,7 +11,7 @@ void remark(const std::type_info& type, const happening& what) {
   auto& ring = const_cast<recorder*>(during->of)->inside(); // no recorder is made const
   auto now = during->writing->started;
   record r{.id = ring.next_id(),
-           .cause = during->id,
+           .cause = current_cause(),
            .sender = during->path,
            .receiver = during->path,
            .type = {.rtti = &type},
@@ -19,10 +19,12 @@ void remark(const std::type_info& type, const happening& what) {
            .started = now - what.lasted.count(),
            .ended = now};
   r.name_object(what.object);
-  if (raw(what.begun_with) != 0 && what.begun_with != during->id)
+  if (raw(what.begun_with) != 0 && what.begun_with != r.cause)
     ring.write({.id = r.id, .cause = what.begun_with, .what = record::kind::also});
   ring.write_text(r.id, what.by.text());
   ring.write(r);
+  if (what.leads_on)
+    this_thread().cause = r.id;
 }
 
 } // namespace troupe::kernel::trace

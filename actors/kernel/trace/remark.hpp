@@ -16,6 +16,7 @@ struct happening {
   asker by;              // with the note
   duration lasted{};     // until the handling of the current message began
   cause_id begun_with{}; // a second cause beside the current message; 0: none
+  bool leads_on = false; // it is the cause of what is sent from here on
 };
 
 /// Records nothing on a thread that handles no recorded message.
