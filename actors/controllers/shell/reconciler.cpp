@@ -260,11 +260,9 @@ bool must_count(pointer self, const std::string& key, const actions& plan) {
     .then([self, key, which](const result<client::called>& answer) {
       auto& h = self->state;
       --h.performing;
+      h.causes.try_emplace(key, kernel::trace::current_cause());
       if (auto from = answer ? trusted_from(h.known, *which, answer->answer) : std::nullopt) {
         h.awaited.expect(key, which->of, *from, steady(self));
-      h.causes.try_emplace(key, kernel::trace::current_cause());
-      if (answer && !failure_of(answer->answer)
-          && all_known(h.known, which->of, which->ns, answer->answer)) {
         h.confirmed.insert(key);
         h.queue.done(key);
         h.queue.add(key);
