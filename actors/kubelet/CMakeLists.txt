@@ -19,6 +19,9 @@ troupe_module(actors_kubelet
   USES actors_kubelet_pod actors_kernel actors_client config_api_views runtime_host)
 target_link_libraries(actors_kubelet PRIVATE kubelet_disks runtime_disks)
 
+add_subdirectory(statics)
+add_subdirectory(relief)
+
 # What the kubelet answers over HTTPS.
 troupe_module(actors_kubelet_server
   SOURCES server/access.cpp server/backends.cpp server/gate.cpp server/server.cpp server/streams.cpp

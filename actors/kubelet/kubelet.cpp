@@ -96,7 +96,9 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
                            .pod_informer = with.pod_informer,
                            .service_informer = with.service_informer,
                            .allocatable = out.facts->allocatable,
-                           .max_pods = with.node.max_pods};
+                           .max_pods = with.node.max_pods,
+                           .static_api = with.static_api,
+                           .static_informer = with.static_informer};
   agent_settings speaks{.api = with.api,
                         .engine = out.engine,
                         .recorder = out.recorder,
@@ -105,6 +107,7 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
                         .host = with.host,
                         .node = with.node,
                         .network = with.network,
+                        .lacks_pids = with.lacks_pids,
                         .update = with.status_update,
                         .report = with.status_report,
                         .lease_duration = with.lease_duration,

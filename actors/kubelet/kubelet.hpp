@@ -44,6 +44,10 @@ struct settings {
   /// Of pods with spec.nodeName=NAME (see pods_of), and of services; services may be null.
   client::informer_actor pod_informer;
   client::informer_actor service_informer;
+  /// What the API and pod_informer are to other pods (statics/keeper.hpp); null: no static pods.
+  client::api_actor static_api;
+  client::informer_actor static_informer;
+  std::shared_ptr<board<bool>> lacks_pids; // for the Node's status; null: never
 
   engine::driver_source driver;
   engine::pulls pulls = engine::pulls::together;

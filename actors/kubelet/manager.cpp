@@ -38,6 +38,7 @@ struct manager_state {
   bool reading_node = false;
   std::vector<std::string> unjudged; // pods that wait for the next reading, by uid
   bool pods_known = false;
+  bool statics_known = false;
   bool services_known = false;
   std::uint32_t rounds = 0;            // of housekeeping
   std::vector<client::informed> early; // news of pods from before the services were known
@@ -53,8 +54,18 @@ bool is_over(const api::object& of) {
   return phase == "Succeeded" || phase == "Failed";
 }
 
+/// Or, when it comes from the API, the mirror of one.
+bool is_static(const api::object& of) {
+  return of.meta.annotations.contains("kubernetes.io/config.mirror");
+}
+
 void add_worker(pointer self, const std::string& uid, const entry& e) {
   auto with = self->state.with.workers;
+  if (e.object && is_static(*e.object)) {
+    auto own = std::make_shared<worker_settings>(*with);
+    own->api = self->state.with.static_api;
+    with = std::move(own);
+  }
   auto orphan = !e.object;
   self->tell(self->state.with.pods,
              kernel::add_child{
@@ -163,7 +174,7 @@ void look_for_orphans(pointer self) {
   self->ask(self->state.with.workers->engine, engine::list{}, list_deadline)
     .then([self](const result<engine::listed>& r) {
       auto& s = self->state;
-      if (!r || !s.pods_known)
+      if (!r || !s.pods_known || !s.statics_known)
         return;
       std::set<std::string> uids;
       for (const auto& sandbox : r->all.sandboxes)
@@ -184,10 +195,39 @@ void look_for_orphans(pointer self) {
     });
 }
 
+void drop_vanished(pointer self, const std::set<std::string>& present, bool of_statics) {
+  std::vector<std::string> vanished;
+  for (const auto& [uid, e] : self->state.pods)
+    if (e.object && is_static(*e.object) == of_statics && !present.contains(uid))
+      vanished.push_back(uid);
+  for (const auto& uid : vanished)
+    drop(self, uid);
+}
+
+/// A file that comes back has its old uid: its pod is taken when the last of the old one is gone.
+void learn_statics(pointer self, const client::informed::news& whole) {
+  auto& s = self->state;
+  std::set<std::string> present;
+  for (const auto& event : whole.events) {
+    auto known = s.pods.find(event.of->meta.uid);
+    const auto* old = known == s.pods.end() ? nullptr : &known->second;
+    if (old && (old->gone || (old->object->meta.deleted && !event.of->meta.deleted)))
+      continue;
+    present.insert(event.of->meta.uid);
+    if (!old || old->object != event.of)
+      take(self, event.of);
+  }
+  drop_vanished(self, present, true);
+  if (!std::exchange(s.statics_known, true) && s.pods_known)
+    look_for_orphans(self);
+}
+
 void learn_pods(pointer self, const client::informed::news& news) {
   auto& s = self->state;
   std::set<std::string> present;
   for (const auto& event : news.events) {
+    if (event.of && is_static(*event.of))
+      continue;
     if (event.what == api::event::kind::deleted) {
       drop(self, event.of->meta.uid);
     } else if (event.what == api::event::kind::added || event.what == api::event::kind::modified) {
@@ -198,12 +238,7 @@ void learn_pods(pointer self, const client::informed::news& news) {
   s.pods_told = news.upto;
   if (!news.whole)
     return;
-  std::vector<std::string> vanished;
-  for (const auto& [uid, e] : s.pods)
-    if (e.object && !present.contains(uid))
-      vanished.push_back(uid);
-  for (const auto& uid : vanished)
-    drop(self, uid);
+  drop_vanished(self, present, false);
   auto first = !std::exchange(s.pods_known, true);
   if (first)
     look_for_orphans(self);
@@ -248,6 +283,8 @@ void learn(pointer self, const client::informed& m) {
   auto& s = self->state;
   if (m.what->resource == "services")
     learn_services(self, *m.what);
+  else if (m.what->resource == "staticpods")
+    learn_statics(self, *m.what);
   else if (s.services_known)
     learn_pods(self, *m.what);
   else if (m.what->whole)
@@ -259,6 +296,7 @@ void learn(pointer self, const client::informed& m) {
 void subscribe(pointer self) {
   auto& s = self->state;
   self->tell(s.with.pod_informer, client::inform{self, s.pods_told});
+  self->tell(s.with.static_informer, client::inform{self});
   if (s.with.service_informer)
     self->tell(s.with.service_informer, client::inform{self, s.services_told});
   self->tell(s.with.workers->engine, engine::listen{self});
@@ -267,6 +305,7 @@ void subscribe(pointer self) {
 manager_actor::behavior_type manager(pointer self, const manager_settings& with) {
   self->state.with = with;
   self->state.services_known = !with.service_informer;
+  self->state.statics_known = !with.static_informer;
   subscribe(self);
   self->after(client::inform_every, housekeeping{});
   return {

@@ -18,6 +18,8 @@ struct manager_settings {
   client::informer_actor service_informer;        // null: pods get no Service variables
   amounts allocatable;
   std::uint32_t max_pods = 110;
+  client::api_actor static_api;           // for the workers of static pods
+  client::informer_actor static_informer; // null: there are none
 };
 
 /// First child of the workers' supervisor: tells the manager of each incarnation of it.

@@ -215,6 +215,8 @@ void relieve(pointer self) {
 void look(pointer self) {
   if (const auto& network = self->state.with.network)
     self->state.reading.network = network->get();
+  if (const auto& lacks = self->state.with.lacks_pids)
+    self->state.reading.lacks_pids = lacks->get();
   auto machine = self->state.with.host;
   kernel::run(
     *self, *self->state.with.files, [machine] { return machine->facts(); }, facts_deadline)

@@ -20,6 +20,7 @@ struct agent_settings {
   std::shared_ptr<runtime::host> host;
   node_settings node;
   std::shared_ptr<board<std::string>> network; // what of it fails now; null: nobody says
+  std::shared_ptr<board<bool>> lacks_pids;     // null: nobody counts
   duration update = 10s;         // lease and a look at the node (nodeStatusUpdateFrequency)
   duration report = 5min;        // status is sent at least so often (nodeStatusReportFrequency)
   duration lease_duration = 40s; // nodeLeaseDurationSeconds

@@ -10,7 +10,7 @@ namespace troupe::kubelet {
 
 namespace {
 
-constexpr std::array<std::string_view, 4> not_served = {"pid", "pid.available", "imagefs.available",
+constexpr std::array<std::string_view, 3> not_served = {"pid", "imagefs.available",
                                                         "imagefs.inodesFree"};
 
 failure unknown(const std::string& what, const std::string& name, const char* known) {
@@ -69,7 +69,9 @@ result<thresholds> thresholds_of(const std::map<std::string, std::string>& in) {
       out.disk = read;
     else if (name == "nodefs.inodesFree")
       out.inodes = read;
-    else if (name != "imagefs.available" && name != "imagefs.inodesFree" && name != "pid.available")
+    else if (name == "pid.available")
+      out.pids = read;
+    else if (name != "imagefs.available" && name != "imagefs.inodesFree")
       return unknown("evictionHard", name,
                      "memory.available, nodefs.available, nodefs.inodesFree, imagefs.available, "
                      "imagefs.inodesFree, pid.available");
@@ -88,7 +90,7 @@ std::vector<std::string> without_effect(const std::string& what,
       out.push_back("the setting " + what + " has no effect yet for " + name
                     + (name.starts_with("imagefs")
                          ? ": images are taken to lie on the disk of nodefs.available"
-                         : ": processes are not counted"));
+                         : ": no process ids are kept back"));
   }
   return out;
 }

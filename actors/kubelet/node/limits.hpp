@@ -25,6 +25,7 @@ struct thresholds {
   threshold memory{.amount = 100U << 20}; // memory.available
   threshold disk{.percent = 10};          // nodefs.available; images lie on the same disk
   threshold inodes{.percent = 5};         // nodefs.inodesFree
+  threshold pids{};                       // pid.available
   bool operator==(const thresholds&) const = default;
 };
 

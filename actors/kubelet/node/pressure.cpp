@@ -35,6 +35,10 @@ std::string greatest_of(const tenant& t, const std::vector<runtime::usage>& used
 
 } // namespace
 
+bool may_be_evicted(const pod& p) {
+  return !p.is_static && p.priority < critical && !p.meta.deleted;
+}
+
 bool lacks_memory(const node_settings& settings, const runtime::machine_facts& machine) {
   return machine.memory_available < settings.least.memory.of(machine.memory_bytes);
 }
@@ -47,7 +51,7 @@ std::optional<eviction> plan_eviction(const node_settings& settings,
     return std::nullopt;
   std::vector<tenant> all;
   for (const auto& p : pods) {
-    if (p.is_static || p.priority >= critical || p.meta.deleted)
+    if (!may_be_evicted(p))
       continue;
     tenant t{&p, 0, requests_of(p).memory_bytes};
     for (const auto& u : used)

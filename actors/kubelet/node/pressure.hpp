@@ -22,6 +22,9 @@ std::optional<eviction> plan_eviction(const node_settings& settings,
                                       const std::vector<pod>& pods,
                                       const std::vector<runtime::usage>& used);
 
+/// Neither static, nor critical, nor on its way out.
+bool may_be_evicted(const pod& p);
+
 /// Below what evictionHard wants.
 bool lacks_memory(const node_settings& settings, const runtime::machine_facts& machine);
 

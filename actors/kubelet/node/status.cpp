@@ -48,8 +48,10 @@ std::vector<verdict> verdicts_of(const node_settings& settings, const node_readi
               || r.machine.inodes_available < settings.least.inodes.of(r.machine.inodes);
   out.push_back({"DiskPressure", disk, disk ? "KubeletHasDiskPressure" : "KubeletHasNoDiskPressure",
                  disk ? "kubelet has disk pressure" : "kubelet has no disk pressure"});
-  out.push_back(
-    {"PIDPressure", false, "KubeletHasSufficientPID", "kubelet has sufficient PID available"});
+  out.push_back({"PIDPressure", r.lacks_pids,
+                 r.lacks_pids ? "KubeletHasInsufficientPID" : "KubeletHasSufficientPID",
+                 r.lacks_pids ? "kubelet has insufficient PID available"
+                              : "kubelet has sufficient PID available"});
   std::string why;
   if (!r.problem.empty())
     why = "container runtime is down: " + r.problem;

@@ -34,6 +34,7 @@ struct node_reading {
   std::string problem; // why the runtime cannot be asked; empty: it answered
   std::string network; // what of the pod network and Services cannot be set up
   std::vector<runtime::image> images;
+  bool lacks_pids = false;
 };
 
 amounts capacity_of(const runtime::machine_facts& machine);

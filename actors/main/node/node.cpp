@@ -7,8 +7,10 @@
 #include "actors/debug/agent.hpp"
 #include "actors/kernel/elastic_pool.hpp"
 #include "actors/kubelet/kubelet.hpp"
+#include "actors/kubelet/relief/warden.hpp"
 #include "actors/kubelet/server/gate.hpp"
 #include "actors/kubelet/server/server.hpp"
+#include "actors/kubelet/statics/keeper.hpp"
 #include "actors/main/master/renewal/keeper.hpp"
 #include "actors/main/node/node_masters.hpp"
 #include "actors/main/process/host_process.hpp"
@@ -149,6 +151,7 @@ private:
   result<kernel::tree> kubelet_tree();
   result<kernel::child> network_child();
   kernel::child names_child();
+  kubelet::assembled assemble_kubelet(kubelet::settings k);
   http::response import_image(const http::request& what);
 
   settings::node with_;
@@ -173,6 +176,7 @@ private:
   std::shared_ptr<kernel::blocking_pool> network_pool_ = kernel::make_blocking_pool("network", 1);
   std::shared_ptr<kernel::blocking_pool> logs_ = kernel::make_elastic_pool("logs", most_readers);
   std::shared_ptr<kernel::blocking_pool> mounts_ = kernel::make_elastic_pool("mounts", most_mounts);
+  std::shared_ptr<kernel::blocking_pool> relief_ = kernel::make_blocking_pool("relief", 1);
   network::drivers network_;
   names::started dns_;
   std::shared_ptr<board<std::string>> network_problem_ = std::make_shared<board<std::string>>();
@@ -291,6 +295,41 @@ kernel::tree node::informers() {
   return out;
 }
 
+/// With what only a real machine has: files of static pods, and a disk that fills.
+kubelet::assembled node::assemble_kubelet(kubelet::settings k) {
+  kernel::stable<kubelet::statics::keeper_actor> statics{host_.process()};
+  k.static_api = statics.handle();
+  k.static_informer = statics.handle();
+  k.lacks_pids = std::make_shared<board<bool>>();
+  auto parts = kubelet::assemble(host_.process(), k);
+  kubelet::statics::keeper_settings keeps{.node = with_.name,
+                                          .path = with_.static_pods,
+                                          .check = with_.file_check,
+                                          .api = api_,
+                                          .pod_informer = pods_,
+                                          .recorder = parts.recorder,
+                                          .files = files_};
+  parts.tree.children.push_back(
+    {.name = "static-pods",
+     .spawn = [keeps](const auto& at) { return kubelet::statics::spawn_keeper(at, keeps); },
+     .slot = statics.slot()});
+  if (runtime_.driver)
+    parts.tree.children.push_back(
+      kubelet::relief::warden_child({.round = {.driver = runtime_.driver,
+                                               .host = k.host,
+                                               .node = parts.facts,
+                                               .least = k.node.least,
+                                               .images_high = with_.image_gc_high,
+                                               .images_low = with_.image_gc_low,
+                                               .sandbox_image = with_.sandbox_image},
+                                     .every = with_.status_update,
+                                     .manager = parts.manager,
+                                     .recorder = parts.recorder,
+                                     .lacks_pids = k.lacks_pids,
+                                     .thread = relief_}));
+  return parts;
+}
+
 result<kernel::tree> node::kubelet_tree() {
   auto host = runtime::make_host(with_.data_dir, with_.resolv_conf);
   OR_RETURN(auto facts, host->facts());
@@ -361,7 +400,7 @@ result<kernel::tree> node::kubelet_tree() {
       return fake::make_driver({time.now, time.after}, std::move(o));
     };
   }
-  auto parts = kubelet::assemble(host_.process(), std::move(k));
+  auto parts = assemble_kubelet(std::move(k));
   kubelet::server_settings serves{
     .manager = parts.manager, .engine = parts.engine, .node = parts.facts, .readers = logs_};
   parts.tree.children.push_back(

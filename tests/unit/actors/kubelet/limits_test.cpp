@@ -45,7 +45,7 @@ TEST_CASE("limits: what is not served is said, unless nobody asked for it") {
                         {"pid.available", "10%"}},
                        standard)
           .size()
-        == 3);
+        == 2);
 }
 
 TEST_CASE("limits: thresholds are amounts or shares; a signal that is not named has none") {

@@ -1,0 +1,130 @@
+#include "actors/kubelet/relief/plan.hpp"
+
+#include <algorithm>
+
+namespace troupe::kubelet::relief {
+namespace {
+
+std::string as_quantity(std::int64_t bytes) {
+  constexpr std::array units{"", "Ki", "Mi", "Gi", "Ti"};
+  std::size_t unit = 0;
+  for (; bytes != 0 && bytes % 1024 == 0 && unit + 1 < units.size(); ++unit)
+    bytes /= 1024;
+  return std::to_string(bytes) + units.at(unit);
+}
+
+/// The sum over all that run together; 0: none has a limit.
+std::int64_t pod_limit(const pod& p) {
+  std::int64_t sum = 0;
+  std::int64_t of_init = 0;
+  for (const auto& c : p.containers)
+    sum += c.limits.ephemeral_bytes;
+  for (const auto& c : p.init)
+    if (is_sidecar(c))
+      sum += c.limits.ephemeral_bytes;
+    else
+      of_init = std::max(of_init, c.limits.ephemeral_bytes);
+  return std::max(sum, of_init);
+}
+
+} // namespace
+
+std::vector<runtime::image> image_book::spare(const std::vector<runtime::image>& all,
+                                              const std::set<std::string>& used, instant now) {
+  auto came = std::exchange(looked_, true) ? now : now - least_image_age;
+  auto before = std::exchange(last_use_, {});
+  auto is_used = [&](const std::string& name) { return used.contains(name); };
+  std::vector<runtime::image> out;
+  for (const auto& one : all) {
+    auto& last = last_use_[one.id] = before.try_emplace(one.id, came).first->second;
+    if (is_used(one.id) || std::ranges::any_of(one.digests, is_used)
+        || std::ranges::any_of(one.tags, is_used))
+      last = now;
+    if (now - last >= least_image_age && !one.digests.empty())
+      out.push_back(one);
+  }
+  std::ranges::stable_sort(out, {}, [&](const runtime::image& one) { return last_use_[one.id]; });
+  return out;
+}
+
+double used_percent(const runtime::machine_facts& machine) {
+  if (machine.disk_bytes == 0)
+    return 0;
+  return 100
+         - 100 * static_cast<double>(machine.disk_available)
+             / static_cast<double>(machine.disk_bytes);
+}
+
+std::int64_t footprint::bytes() const {
+  std::int64_t sum = 0;
+  for (const auto* parts : {&containers, &volumes})
+    for (const auto& [name, size] : *parts)
+      sum += size;
+  return sum;
+}
+
+std::optional<shortage> disk_shortage(const thresholds& least,
+                                      const runtime::machine_facts& machine) {
+  // A total of 0: the file system does not say.
+  if (auto want = least.disk.of(machine.disk_bytes);
+      machine.disk_bytes > 0 && machine.disk_available < want)
+    return shortage{shortage::kind::disk, want, machine.disk_available};
+  if (auto want = least.inodes.of(machine.inodes);
+      machine.inodes > 0 && machine.inodes_available < want)
+    return shortage{shortage::kind::inodes, want, machine.inodes_available};
+  return std::nullopt;
+}
+
+std::optional<eviction> choose_victim(const shortage& lack, const std::vector<footprint>& all) {
+  bool of_disk = lack.of == shortage::kind::disk;
+  auto used = [&](const footprint& f) {
+    auto counted = lack.of == shortage::kind::inodes ? f.inodes : f.threads;
+    return of_disk ? f.bytes() : counted;
+  };
+  auto rank = [&](const footprint& f) {
+    auto beyond = used(f) - (of_disk ? requests_of(*f.who).ephemeral_bytes : 0);
+    return std::tuple{beyond > 0, -f.who->priority, beyond};
+  };
+  const footprint* first = nullptr;
+  for (const auto& one : all)
+    if (may_be_evicted(*one.who) && (!first || rank(one) > rank(*first)))
+      first = &one;
+  if (!first)
+    return std::nullopt;
+  constexpr std::array names{"ephemeral-storage", "inodes", "pids"};
+  auto said = [&](auto n) {
+    return of_disk ? as_quantity(static_cast<std::int64_t>(n)) : std::to_string(n);
+  };
+  return eviction{first->who->meta.uid, std::string{"The node was low on resource: "}
+                                          + names.at(static_cast<std::size_t>(lack.of))
+                                          + ". Threshold quantity: " + said(lack.least)
+                                          + ", available: " + said(lack.available)
+                                          + ". The pod was using " + said(used(*first)) + "."};
+}
+
+bool has_disk_limit(const pod& p) {
+  return pod_limit(p) > 0 || std::ranges::any_of(p.volumes, [](const volume& v) {
+           return is_on_disk(v) && v.size_limit > 0;
+         });
+}
+
+std::optional<eviction> over_limit(const footprint& of) {
+  const auto& p = *of.who;
+  std::optional<eviction> out;
+  auto check = [&](const std::string& what, std::int64_t used, std::int64_t limit) {
+    if (!out && limit > 0 && used > limit && may_be_evicted(p))
+      out = {p.meta.uid, what + " uses " + as_quantity(used)
+                           + " of ephemeral storage, which exceeds the limit of "
+                           + as_quantity(limit) + "."};
+  };
+  for (const auto& v : p.volumes)
+    if (of.volumes.contains(v.name))
+      check("The emptyDir volume " + v.name, of.volumes.at(v.name), v.size_limit);
+  for (const auto& [name, used] : of.containers)
+    if (const auto* c = p.find(name))
+      check("Container " + name, used, c->limits.ephemeral_bytes);
+  check("The pod", of.bytes(), pod_limit(p));
+  return out;
+}
+
+} // namespace troupe::kubelet::relief

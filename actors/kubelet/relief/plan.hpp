@@ -1,0 +1,61 @@
+// Which images and which pods have to go when disk space, inodes or process ids run out. Pure.
+#pragma once
+
+#include "actors/kubelet/node/pressure.hpp"
+
+#include <set>
+
+namespace troupe::kubelet::relief {
+
+/// Whoever has just pulled an image is about to use it.
+inline constexpr duration least_image_age = 2min;
+
+/// Remembers when each image was last used. Times are those of a steady clock.
+class image_book {
+public:
+  /// `used`: ids, digests or tags. Answers what may go, the longest unused first. An image without
+  /// a registry's digest was imported and could not be pulled again: it stays.
+  std::vector<runtime::image> spare(const std::vector<runtime::image>& all,
+                                    const std::set<std::string>& used, instant now);
+
+private:
+  std::map<std::string, instant> last_use_; // by id; or when it came
+  bool looked_ = false;
+};
+
+/// Of the disk, 0 to 100.
+double used_percent(const runtime::machine_facts& machine);
+
+/// What a running pod takes of the node.
+struct footprint {
+  const pod* who = nullptr;
+  std::map<std::string, std::int64_t> containers; // bytes of writable layer and logs, by name
+  std::map<std::string, std::int64_t> volumes;    // bytes of each emptyDir on the disk
+  std::int64_t inodes = 0;                        // of logs and emptyDirs
+  std::int64_t threads = 0;
+
+  std::int64_t bytes() const;
+};
+
+struct shortage {
+  enum class kind : std::uint8_t { disk, inodes, pids };
+  kind of = kind::disk;
+  std::uint64_t least = 0; // that is to be available
+  std::uint64_t available = 0;
+};
+/// Of disk space or inodes; nothing: there is enough of both.
+std::optional<shortage> disk_shortage(const thresholds& least,
+                                      const runtime::machine_facts& machine);
+
+/// First goes who uses more than it asked for (of the disk), of those the least important, of those
+/// who uses most. Static and critical pods stay.
+std::optional<eviction> choose_victim(const shortage& lack, const std::vector<footprint>& all);
+
+/// Whether it has a limit of ephemeral-storage, or an emptyDir on the disk with a sizeLimit.
+bool has_disk_limit(const pod& p);
+/// Nothing: it keeps within those.
+std::optional<eviction> over_limit(const footprint& of);
+
+inline bool is_on_disk(const volume& v) { return v.source == "emptyDir" && v.medium.empty(); }
+
+} // namespace troupe::kubelet::relief

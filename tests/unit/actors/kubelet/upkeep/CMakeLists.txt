@@ -1,0 +1,1 @@
+troupe_test(unit_actors_kubelet_upkeep PCH SOURCES upkeep_test.cpp USES actors_kubelet_statics actors_kubelet_relief)
