@@ -5,7 +5,7 @@
 namespace troupe::fuzz {
 
 std::span<const surface> surfaces() {
-  static constexpr std::array<surface, 14> all{{{"json", run_json},
+  static constexpr std::array<surface, 15> all{{{"json", run_json},
                                                 {"yaml", run_yaml},
                                                 {"protobuf", run_protobuf},
                                                 {"patches", run_patches},
@@ -18,6 +18,7 @@ std::span<const surface> surfaces() {
                                                 {"dns", run_dns},
                                                 {"tokens", run_tokens},
                                                 {"frames", run_frames},
+                                                {"debugger", run_debugger},
                                                 {"trace", run_trace}}};
   return all;
 }

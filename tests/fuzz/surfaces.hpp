@@ -40,6 +40,7 @@ void run_http(std::string_view bytes);
 void run_dns(std::string_view bytes);
 void run_tokens(std::string_view bytes);
 void run_frames(std::string_view bytes);
+void run_debugger(std::string_view bytes);
 void run_trace(std::string_view bytes);
 
 } // namespace troupe::fuzz
