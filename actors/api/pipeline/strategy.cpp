@@ -48,8 +48,6 @@ struct missing {
   text group, plural, why;
 };
 constexpr auto without_effect = std::to_array<missing>({
-  {"", "persistentvolumeclaims", "no controller binds it to a volume"},
-  {"", "persistentvolumes", "no controller binds it to a claim"},
   {"networking.k8s.io", "ingresses", "no controller serves it, unless you run one"},
   {"networking.k8s.io", "networkpolicies", "all traffic is let through"},
   {"networking.k8s.io", "servicecidrs", "addresses are those of serviceClusterIPRange"},
