@@ -5,7 +5,7 @@
 namespace troupe::fuzz {
 
 std::span<const surface> surfaces() {
-  static constexpr std::array<surface, 15> all{{{"json", run_json},
+  static constexpr std::array<surface, 16> all{{{"json", run_json},
                                                 {"yaml", run_yaml},
                                                 {"protobuf", run_protobuf},
                                                 {"patches", run_patches},
@@ -16,6 +16,7 @@ std::span<const surface> surfaces() {
                                                 {"selectors", run_selectors},
                                                 {"http", run_http},
                                                 {"dns", run_dns},
+                                                {"reviews", run_reviews},
                                                 {"tokens", run_tokens},
                                                 {"frames", run_frames},
                                                 {"debugger", run_debugger},

@@ -1,4 +1,4 @@
-"""Webhook configurations and admission policies: their API. (Nothing enforces them yet.)"""
+"""Webhook configurations and admission policies: their API."""
 from cluster import expect
 
 GROUP = "admissionregistration.k8s.io/v1"
