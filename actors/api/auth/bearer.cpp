@@ -1,6 +1,7 @@
 #include "actors/api/auth/bearer.hpp"
 
 #include "actors/api/auth/bootstrap.hpp"
+#include "actors/api/auth/session.hpp"
 
 #include <algorithm>
 
@@ -40,6 +41,10 @@ result<bearer> judge::whose(const std::string& token, std::vector<std::string> a
   }
   if (!own)
     return refused("no tokens of service accounts are taken");
+  if (token.starts_with(session_prefix)) {
+    OR_RETURN(auto holder, session_of(*own, token, now, view));
+    return for_api({std::move(holder.who), holder.until, {}}, own, audiences);
+  }
   OR_RETURN(auto claims, reader ? reader->read(*own, token) : read(*own, token));
   OR_RETURN(auto user, check(claims, audiences, now, view));
   return bearer{std::move(user.who), claims.expires, std::move(user.audiences)};

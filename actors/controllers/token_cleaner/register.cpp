@@ -9,7 +9,10 @@ namespace {
 constexpr auto home = "kube-system";
 
 bool is_token(const api::object& o) {
-  return o.meta.ns == home && api::peek_text(*o.body, {"type"}) == "bootstrap.kubernetes.io/token";
+  if (o.meta.ns != home)
+    return false;
+  auto type = api::peek_text(*o.body, {"type"});
+  return type == "bootstrap.kubernetes.io/token" || type == "troupe.io/console";
 }
 
 } // namespace
