@@ -7,6 +7,7 @@
 namespace troupe::program {
 
 // clang-format off
+command console_command(options&);
 command up_command(options&), down_command(options&), image_command(options&), master_command(options&),
   preflight_command(options&),
   node_command(options&), token_create_command(options&), version_command(options&), convert_command(options&),
@@ -53,6 +54,7 @@ inline constexpr subcommand subcommands[] = {
    "found a new cluster in --data-dir, which must be empty, from such a file: with a new CA "
    "(nodes and masters join again), revisions that the old one never reached, and no past (a "
    "watch that goes on from before gets 410)"},
+  {"console", console_command, "print and open the address of the console, with a one-time code"},
   {"status", status_command, "masters, leader, nodes, actors"},
   {"kill", kill_command,
    "kill an actor (PROCESS/PATH) or a process (power-off of it and all inside)"},

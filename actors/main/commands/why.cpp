@@ -1,12 +1,10 @@
 // why: reads what the API tells the caller about an object, and explains it (actors/why).
 #include "actors/api/http/client.hpp"
-#include "actors/main/master/https_get.hpp"
+#include "actors/main/commands/own_access.hpp"
 #include "actors/main/program.hpp"
 #include "actors/why/inquire.hpp"
 #include "config/kubeconfig/kubeconfig.hpp"
 
-#include <cstdlib>
-#include <filesystem>
 #include <iostream>
 
 namespace troupe::program {
@@ -25,53 +23,15 @@ struct why_options {
 
 constexpr duration read_deadline = 30s;
 
-/// The caller's own: as kubectl finds it, or that of the cluster in --data-dir.
-result<kubeconfig::access> own_access(const common_options& common, const why_options& o) {
-  if (!o.kubeconfig.empty())
-    return kubeconfig::load(o.kubeconfig, o.context);
-  const char* named = std::getenv("KUBECONFIG");
-  std::string all = named == nullptr ? "" : named;
-  for (std::size_t at = 0; at < all.size();) {
-    auto end = std::min(all.find(':', at), all.size());
-    auto file = all.substr(at, end - at);
-    at = end + 1;
-    if (!file.empty() && std::filesystem::exists(file))
-      return kubeconfig::load(file, o.context);
-  }
-  const char* home = std::getenv("HOME");
-  for (const auto& file : {common.data_dir + "/kubeconfig",
-                           std::string{home == nullptr ? "" : home} + "/.kube/config"})
-    if (std::filesystem::exists(file))
-      return kubeconfig::load(file, o.context);
-  return failure{.reason = reason::not_found,
-                 .message = "find a kubeconfig: none is in " + common.data_dir
-                            + " nor in ~/.kube/config; name it with --kubeconfig or KUBECONFIG"};
-}
-
 /// The API as somebody.
 class reader {
 public:
   static result<reader> open(const kubeconfig::access& as) {
     OR_RETURN(auto at, kubeconfig::parse_server(as.server));
-    std::optional<pki::tls_context> tls;
-    if (at.tls) {
-      auto bundle = as.ca_pem;
-      if (bundle.empty() && !as.insecure) {
-        OR_RETURN(bundle, read_ca_bundle());
-      }
-      OR_RETURN(tls, pki::tls_context::client(
-                       {.certificate_pem = as.certificate_pem,
-                        .key_pem = as.key_pem,
-                        .ca_pem = bundle,
-                        .check = as.insecure ? pki::peer_check::none : pki::peer_check::required,
-                        .alpn = {"http/1.1"}}));
-    }
     reader out;
     out.prefix_ = at.path;
     out.token_ = as.token;
-    out.by_ = std::make_shared<http::client>(
-      http::client_settings{.host = at.host, .port = at.port, .server_name = as.server_name},
-      std::move(tls));
+    OR_RETURN(out.by_, client_for(as));
     return out;
   }
 
@@ -95,7 +55,7 @@ private:
 };
 
 result<int> run_why(const common_options& common, const why_options& o) {
-  OR_RETURN(auto as, own_access(common, o));
+  OR_RETURN(auto as, own_access(common, o.kubeconfig, o.context));
   OR_RETURN(auto api, reader::open(as));
   auto get = [&](const std::string& target, std::string_view accept) -> result<why::reply> {
     auto answered = api.ask(target, accept);

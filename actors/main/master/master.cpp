@@ -8,6 +8,7 @@
 #include "actors/api/http/mapping.hpp"
 #include "actors/api/outbound/clients.hpp"
 #include "actors/api/worker/timed_admission.hpp"
+#include "actors/console/usher.hpp"
 #include "actors/debug/gateway.hpp"
 #include "actors/debug/order.hpp"
 #include "actors/main/join/door.hpp"
@@ -87,6 +88,7 @@ public:
       , front_(host_.process())
       , audit_(host_.process())
       , door_(host_.process())
+      , usher_(host_.process())
       , renewer_(host_.process())
       , members_(host_.process())
       , backups_(host_.process())
@@ -100,6 +102,7 @@ private:
   kernel::child front();
   kernel::child gatherer();
   kernel::child door();
+  kernel::child usher();
   kernel::child renewer();
   kernel::child keeper();
   result<pki::tls_context> serving(const pki::credential& own) const;
@@ -130,6 +133,7 @@ private:
   kernel::stable<front::front_actor> front_;
   kernel::stable<front::webhook_actor> audit_;
   kernel::stable<join::door_actor> door_;
+  kernel::stable<console::usher_actor> usher_;
   kernel::stable<renewal::renewer_actor> renewer_;
   kernel::stable<members_page_actor> members_;
   kernel::stable<debug::gateway_actor> debug_{host_.process()};
@@ -203,6 +207,8 @@ std::vector<front::page_entry> master::pages() {
   };
   for (auto prefix : {debug::actors_path, debug::debug_prefix})
     out.insert(out.begin(), {.prefix = std::string{prefix}, .anonymous = false, .serve = debug});
+  auto of_console = console::pages(usher_.handle());
+  out.insert(out.begin(), of_console.begin(), of_console.end());
   auto of_members = members_pages(members_.handle());
   out.insert(out.begin(), of_members.begin(), of_members.end());
   out.insert(out.begin(), backup_page(backups_.handle()));
@@ -244,6 +250,14 @@ kernel::child master::door() {
   return {.name = "door",
           .spawn = [d](const kernel::place& at) { return join::spawn_door(at, d); },
           .slot = door_.slot()};
+}
+
+kernel::child master::usher() {
+  console::usher_dependencies d{.api = wires_.api.front(),
+                                .keys = tokens_of(with_, secrets_.shared)};
+  return {.name = "usher",
+          .spawn = [d](const kernel::place& at) { return console::spawn_usher(at, d); },
+          .slot = usher_.slot()};
 }
 
 /// Signs the nodes' next certificates.
@@ -373,6 +387,7 @@ result<kernel::tree> master::tree() {
   }
   OR_RETURN(observers_, make_observers(with_));
   OR_RETURN(auto edge, audit_senders(with_, *observers_, audit_.slot()));
+  edge.push_back(usher());
   for (auto& part :
        {front(), door(), members(), backups(), renewer(), keeper(), trace_reader(host_, trace_)})
     edge.push_back(part);
