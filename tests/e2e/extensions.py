@@ -4,6 +4,7 @@
         x.configure("validating", x.hook(lambda request: deny("no")))
 """
 import base64
+import functools
 import http.client
 import http.server
 import json
@@ -14,7 +15,7 @@ import tempfile
 import threading
 from typing import Any, Callable, Optional
 
-from cluster import until
+from cluster import Cluster, until
 from conformance_parts.asking import Asking
 
 Tree = dict[str, Any]
@@ -22,6 +23,11 @@ REGISTRATION = "/apis/admissionregistration.k8s.io/v1"
 DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 API_SERVICES = "/apis/apiregistration.k8s.io/v1/apiservices"
 HOST = "10.222.0.1" if os.geteuid() == 0 else "127.0.0.1"  # as the masters see this machine
+
+
+@functools.cache
+def masters_of(c: Cluster) -> list[Tree]:
+    return c.status()["masters"]
 
 
 def allow(_: Optional[Tree] = None, **more: Any) -> Tree:
@@ -119,7 +125,7 @@ class Extension(http.server.ThreadingHTTPServer):
     def everywhere(self, path: str) -> None:
         """Until each master answers it; a read has all that was written before."""
         c = self.a.cluster
-        for master in c.status()["masters"]:
+        for master in masters_of(c):
             until(lambda: c.page(master, path), 30, f"{path} on {master['name']}")
 
     def make(self, collection: str, body: Tree) -> str:
@@ -152,7 +158,7 @@ class Extension(http.server.ThreadingHTTPServer):
         return self.page(serve)
 
     def hook(self, decide: Callable[[Tree], Tree], **more: Any) -> Tree:
-        """A webhook; by default for new ConfigMaps of the test's namespace, but for the one that a controller puts there."""
+        """A webhook; by default for new ConfigMaps of the test's namespace."""
         return {"name": f"h{len(self.pages)}.example.com", "clientConfig": self.reviews(decide), "sideEffects": "None",
                 "admissionReviewVersions": ["v1"], "rules": rule("configmaps"),
                 "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": self.a.name}}, **more}
