@@ -119,7 +119,6 @@ result<void> read_reading(const target& from, api::verb verb, api::options& into
   into.bookmarks = from.is_on("allowWatchBookmarks");
   if (from.has("sendInitialEvents"))
     into.initial_events = from.is_on("sendInitialEvents");
-  into.uninitialized = from.is_on("includeUninitialized");
   if (verb == api::verb::get) // it knows no match
     return read_version(from, into);
   CHECK_RETURN(read_match(from, verb, into));
@@ -189,6 +188,7 @@ result<api::options> parse_options(const target& from, api::verb verb) {
     break;
   case api::verb::document: break;
   }
+  out.uninitialized = from.is_on("includeUninitialized");
   CHECK_RETURN(read_patience(from, verb, out));
   return out;
 }

@@ -48,6 +48,8 @@ result<std::vector<std::string>> sets_of_flags(flag_values flags) {
   std::vector<std::string> out{"name=envtest", "controllers=[]", "bindAddress=127.0.0.1",
                                "advertiseAddress=127.0.0.1",
                                "linkPort=" + std::to_string(probe->port())};
+  if (auto range = flags.find("service-cluster-ip-range"); range != flags.end())
+    out.push_back("clusterDNS=" + range->second.substr(0, range->second.rfind('.')) + ".10");
   const auto known = settings::describe<settings::master>();
   for (const auto& flag : flags) {
     auto name = flag.first;
