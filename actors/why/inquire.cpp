@@ -4,9 +4,12 @@
 #include "actors/why/explain.hpp"
 #include "actors/why/messages.hpp"
 
+#include <utility>
+
 namespace troupe::why {
 namespace {
 
+constexpr int most_steps = 10; // of a request that timed out: to the disk and the other masters
 constexpr std::string_view plain_json = "application/json";
 constexpr std::string_view metadata_only =
   "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,"
@@ -84,9 +87,21 @@ result<void> gather_request(facts& f, const getter& get) {
   const auto* r = newest_request(f);
   if (r == nullptr)
     return {};
-  return add_records(f, get,
-                     "chain=causes&ids=" + std::to_string(r->id)
-                       + "&back-to=" + std::to_string(r->enqueued.time_since_epoch().count()));
+  const auto request = *r;
+  CHECK_RETURN(add_records(f, get,
+                           "chain=causes&ids=" + std::to_string(request.id) + "&back-to="
+                             + std::to_string(request.enqueued.time_since_epoch().count())));
+  if (!request.note.starts_with("504") || request.causes.empty())
+    return {};
+  // Its answer came of a timer: how far it got is seen from the arrival on.
+  auto ids = std::to_string(request.causes.back());
+  for (int step = 0; step < most_steps && !ids.empty(); ++step) {
+    auto known = f.records.size();
+    CHECK_RETURN(add_records(f, get, "limit=10&caused-by=" + std::exchange(ids, {})));
+    for (; known < f.records.size(); ++known)
+      ids += (ids.empty() ? "" : ",") + std::to_string(f.records[known].id);
+  }
+  return {};
 }
 
 } // namespace

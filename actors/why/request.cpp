@@ -101,6 +101,19 @@ void tell_slowest(const facts& f, const record& request, answer& out) {
     out.says += "; the longest part: it " + parts.front().second;
 }
 
+/// The last messages before the long wait.
+void tell_how_far(const facts& f, const record& request, answer& out) {
+  std::map<instant, const record*> early;
+  for (const auto& r : f.records)
+    if (r.ended < request.ended - (request.ended - request.enqueued) / 10)
+      early[r.ended] = &r;
+  while (early.size() > 5)
+    early.erase(early.begin());
+  for (const auto& [at, r] : early)
+    out.evidence.push_back("after " + milliseconds(at - request.enqueued) + " it had got to "
+                           + r->process + "/" + r->receiver + " (" + r->type + ")");
+}
+
 } // namespace
 
 const record* newest_request(const facts& f) {
@@ -137,7 +150,9 @@ answer explain_request(const facts& f) {
     out.situation = took >= slow ? "request-slow" : "request-served";
     out.says = "took " + milliseconds(took);
   }
-  if (took >= slow)
+  if (status == 504)
+    tell_how_far(f, *r, out);
+  else if (took >= slow)
     tell_slowest(f, *r, out);
   return out;
 }

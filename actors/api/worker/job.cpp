@@ -46,6 +46,7 @@ struct job {
   bool part = false;             // of a request that was allowed and has a place
   pipeline::outcalls calls{};
   std::optional<first_run> first{}; // nothing: it has called nobody
+  cause_id call = kernel::trace::current_cause(); // the message that brought it
 };
 using job_ptr = std::shared_ptr<job>;
 
@@ -160,6 +161,7 @@ result<void> judge(pointer self, const job_ptr& j) {
     kernel::trace::remark(
       typeid(identified),
       {.by = {.user = known.by ? known.by->name + " as " + known.who.name : known.who.name},
+       .begun_with = j->call,
        .leads_on = true});
   j->core.asked_by(std::move(known.who));
   return authz::authorize(r, view, *s.roles, r.trail ? &r.trail->reason : nullptr);

@@ -20,22 +20,19 @@ std::uint64_t id_in(const json& e) { return e.value("id", std::uint64_t{0}); }
 
 std::uint64_t tag_of(std::uint64_t id) { return id >> 40; } // says in which process it was handled
 
-/// Whom a token names is known only a few messages after the arrival, which gets that name here.
+/// Whom a token names is remarked by the worker that the arrival called: the arrival gets that name.
 void name_bearers(trace_events& events) {
-  constexpr int most_steps = 3;
   std::map<std::uint64_t, json*> by_id;
   for (auto& e : events)
     by_id[id_in(e)] = &e;
-  for (auto& known : events) {
-    auto* e = known.value("type", "") == "api_server.identified" ? &known : nullptr;
-    for (int step = 0; e != nullptr && step <= most_steps; ++step) {
-      if (e->value("type", "") == "edge.arrived") {
-        (*e)["asked_by"]["user"] = known.value(json::json_pointer("/asked_by/user"), "");
-        break;
-      }
-      e = by_id[e->value(json::json_pointer("/causes/0"), std::uint64_t{0})];
-    }
-  }
+  auto last_cause = [&](json* of) {
+    return of && !(*of)["causes"].empty() ? by_id[(*of)["causes"].back().get<std::uint64_t>()]
+                                          : nullptr;
+  };
+  for (auto& e : events)
+    if (e.value("type", "") == "api_server.identified")
+      if (auto* arrival = last_cause(last_cause(&e)); arrival && arrival->contains("asked_by"))
+        (*arrival)["asked_by"]["user"] = e.value(json::json_pointer("/asked_by/user"), "");
 }
 
 class searching {
