@@ -100,6 +100,8 @@ kernel::tree nodes::tree(std::size_t at, const std::shared_ptr<node_life>& l) {
   k.host = runtime::make_simulated_host(k.machine);
   k.files = c_.world.make_pool(l->process, 2);
   k.probes = c_.world.make_pool(l->process, 4);
+  k.mounts = k.files;
+  k.disk_driver = disks::make_simulated();
   k.runtime_name = "simulated";
   k.driver = [this, with = runtime_of(c_, at, all_[at].lives),
               to = l->runtime](const engine::actor_time& time) {
