@@ -112,7 +112,10 @@ private:
   }
 
   /// An index's failures stand only in its last pod, which is held until a successor has them.
+  /// A deleted one is let go when none can come: a namespace deletes its Jobs only after its pods.
   bool awaits_successor(const worker& pod) const {
+    if (pod.meta.deleted && (o_.trouble || job_.suspend || job_.parallelism == 0))
+      return false;
     auto index = index_in(job_, pod);
     return job_.limit_per_index && index && !out_.decided && !job_.meta.deleted
            && !out_.sums.is_over(*index) && newest_.at(*index) == pod.before.total();

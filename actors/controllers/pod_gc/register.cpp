@@ -43,6 +43,16 @@ void add_attached(const cache& c, pod_gc::observed& to) {
   }
 }
 
+/// A StatefulSet waits for the pods of a node that is off: they do not wait for the next round.
+void hurry_if_off(const cache& c, const resource& of, const api::object_ptr& now,
+                  const api::object_ptr&, keys& due) {
+  auto node = of == of::nodes ? now : nullptr;
+  if (of == of::pods && now && now->meta.deleted)
+    node = c.get(of::nodes, "", api::peek_text(*now->body, {"spec", "nodeName"}));
+  if (auto seen = c.shared_view<views::node>(of::nodes, node); seen && is_off(*seen))
+    due.insert("pods");
+}
+
 } // namespace
 
 registration pod_gc_controller(const dependencies& with) {
@@ -50,8 +60,7 @@ registration pod_gc_controller(const dependencies& with) {
   out.name = "pod-gc";
   out.component = "pod-garbage-collector";
   out.reads = {of::pods, of::nodes, volume_protection::claims, pod_gc::attachments};
-  out.concerns = [](const cache&, const resource&, const api::object_ptr&, const api::object_ptr&,
-                    keys&) {};
+  out.concerns = hurry_if_off;
   out.every = pod_gc::period;
   out.tick = [](const cache&, instant, keys& due) { due.insert("pods"); };
   auto missing = std::make_shared<pod_gc::absence>();

@@ -1,7 +1,7 @@
 """DaemonSets and ControllerRevisions. 205 needs a real runtime: tests/e2e/workloads."""
-from cluster import expect
-from conformance_parts.asking import Asking
-from workload import Tree, Workload
+from cluster import expect, until
+from conformance_parts.asking import MERGE, Asking
+from workload import PATIENCE, Tree, Workload
 
 
 def nodes_of(pods: list[Tree]) -> list[str]:
@@ -37,16 +37,17 @@ def n204_failed_pod(a: Asking) -> None:
     with Workload(a, "DaemonSet") as w:
         w.status(numberReady=2)
         pod = w.running(2)[0]
-        a.patch(w.path_of(pod) + "/status", {"status": {"phase": "Failed"}})
+        failed = '{"status":{"phase":"Failed"}}'  # said until it is heard: its kubelet may contradict
+        until(lambda: a.plain.ask("PATCH", w.path_of(pod) + "/status", failed, MERGE)[0] == 404, PATIENCE, "it is deleted")
         expect(nodes_of(w.running(2, without=pod)) == ["node-1", "node-2"], "a new one on that node")
 
 
 def n206_node_selector(a: Asking) -> None:
     with Workload(a, "DaemonSet", pod={"nodeSelector": {a.name: "blue"}}) as w:
         w.status(desiredNumberScheduled=0)
-        for colour, nodes in (("blue", ["node-2"]), ("green", [])):
+        for colour, count in (("blue", 1), ("green", 0)):
             a.patch("/api/v1/nodes/node-2", {"metadata": {"labels": {a.name: colour}}})
-            expect(nodes_of(w.running(len(nodes))) == nodes, colour)
+            expect(nodes_of(w.running(count)) == ["node-2"] * count, colour)
         w.set(template={"spec": {"nodeSelector": {a.name: "green"}}})
         w.running(1)
 

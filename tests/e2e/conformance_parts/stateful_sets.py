@@ -38,8 +38,9 @@ def n195_ordered(a: Asking) -> None:
 
 
 def n196_recreate_evicted(a: Asking) -> None:
-    port = {"ports": [{"containerPort": 80, "hostPort": 21017}]}
-    a.post(f"{a.space}/pods", {"metadata": {"name": "first"}, "spec": {"nodeName": "node-1", "containers": [{"name": "a", "image": "a:1", **port}]}})
+    port: Tree = {"ports": [{"containerPort": 80, "hostPort": 21017}]}
+    container: Tree = {"name": "a", "image": "a:1", **port}
+    a.post(f"{a.space}/pods", {"metadata": {"name": "first"}, "spec": {"nodeName": "node-1", "containers": [container]}})
     until(lambda: a.get(f"{a.space}/pods/first")["status"]["phase"] == "Running", PATIENCE, "the port is taken")
     with Workload(a, "StatefulSet", pod={"nodeName": "node-1", "container": port}) as w:
         w.read(f"{a.space}/events?fieldSelector=reason%3DRecreatingFailedPod", lambda found: found["items"], "the pod is made anew")

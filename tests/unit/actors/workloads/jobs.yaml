@@ -72,6 +72,14 @@
   spec: {completionMode: Indexed, completions: 1, backoffLimitPerIndex: 1}
   steps: |
     delete 0; gone; wait 10; pods 0; exit 0 1; status {failed: 2, failedIndexes: "0"}
+- rule: a deleted pod is not held for a successor that is refused
+  of: job
+  refused: true
+  spec:
+    {completionMode: Indexed, completions: 1, backoffLimitPerIndex: 1, template: {spec: {serviceAccountName: robot}}}
+  steps: |
+    put account/robot {}; wait 1; drop account/robot; delete 0; gone; count pod 1
+    wait 12; count pod 0; status {failed: 1}
 - rule: a rule fails indexes at once, and too many fail the Job
   of: job
   spec:
