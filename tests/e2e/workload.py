@@ -2,9 +2,11 @@
 import json
 import time
 from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
-from cluster import expect, until
+from cluster import Cluster, Failed, expect, until
 from conformance_parts.asking import Asking
 
 Tree = dict[str, Any]
@@ -21,6 +23,16 @@ def condition(tree: Tree, kind: str) -> Tree:
 
 def uids(objects: list[Tree]) -> list[str]:
     return [o["metadata"]["uid"] for o in objects]
+
+
+def node_pid(cluster: Cluster, name: str) -> int:
+    """As this machine counts it, found by the node's own file: `troupe status` has the pid within the node's namespace."""
+    words = [b"node", b"--config", cluster.path(name, "config.yaml").encode()]
+    for process in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError):
+            if (process / "cmdline").read_bytes().split(b"\0")[1:4] == words:
+                return int(process.name)
+    raise Failed(f"{name} has no process")
 
 
 def spec_of(kind: str, command: list[str], pod: Tree) -> Tree:
