@@ -135,7 +135,8 @@ class Extension(http.server.ThreadingHTTPServer):
 
     def open(self, path: str, **fields: str) -> http.client.HTTPResponse:
         """The answer to a GET of the API, to be read as it comes."""
-        connection = http.client.HTTPSConnection(*self.a.cluster.endpoint(), context=self.a.plain.context, timeout=60)
+        host, port = self.a.cluster.endpoint()
+        connection = http.client.HTTPSConnection(host, port, context=self.a.plain.context, timeout=60)
         connection.request("GET", path, headers=fields)
         return connection.getresponse()
 

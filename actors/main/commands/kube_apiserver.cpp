@@ -45,7 +45,7 @@ result<std::vector<std::string>> sets_of_flags(flag_values flags) {
   // The system finds a free port for the links, which nobody will use.
   OR_RETURN(auto probe, http::server::start({.listen = {{.address = "127.0.0.1", .port = 0}}},
                                             std::nullopt, [](const auto&, const auto&) {}));
-  std::vector<std::string> out{"name=envtest", "controllers=[]", "bindAddress=127.0.0.1",
+  std::vector<std::string> out{"name=envtest", "controllers=", "bindAddress=127.0.0.1",
                                "advertiseAddress=127.0.0.1",
                                "linkPort=" + std::to_string(probe->port())};
   if (auto range = flags.find("service-cluster-ip-range"); range != flags.end())
