@@ -127,13 +127,15 @@ await step("object: scale, restart, roll back, history, compare", async () => {
   equal(field("deploy/web", ".spec.template.metadata.annotations"), "");
   await follow(view, "History");
   await sees(panel("What changed"), "spec.replicas 6 1");
-  await sees(panel("Who asked"), "scale Deployment default/web");
+  await sees(panel("Who asked"), /kubernetes-admin\s*asked to scale Deployment default\/web/);
   await look("history");
   await follow(panel("Who asked"), "create");
   await press(view, "Compare");
   await confirm("Compare");
   await sees(view, /The second took/);
   await look("compare");
+  await visit("messages");
+  await sees(panel("Follow a recent change"), /kubernetes-admin\s*asked to scale/);
 });
 
 await step("yaml: a dry run and its difference come before saving", async () => {

@@ -17,7 +17,7 @@ namespace {
 
 constexpr duration health_deadline = 1s;
 constexpr std::string_view audited_pages[] = {"/troupe/trace", "/troupe/why", "/troupe/debug/",
-                                              "/troupe/kill"};
+                                              "/troupe/kill", "/troupe/console/code"};
 
 bool in_group(const api::user& who, std::string_view group) {
   return std::find(who.groups.begin(), who.groups.end(), group) != who.groups.end();

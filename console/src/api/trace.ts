@@ -5,7 +5,7 @@ import { type Query, request } from "./http";
 import { kindCalled } from "./kinds";
 
 const idsAtOnce = 300;
-const effectHops = 16; // from a request, enough to pass the store and reach the controllers
+const effectHops = 20; // from a request, enough to pass the store and reach the controllers
 
 export async function search(query: Query, signal: AbortSignal): Promise<Found> {
   return readFound(await (await request("/troupe/trace", { query: { everywhere: true, ...query }, signal })).text());
@@ -65,7 +65,12 @@ export async function latestWrites(most: number, signal: AbortSignal): Promise<W
     .filter((w) => w.plural !== "leases" && w.plural !== "events")
     .slice(0, most)
     .map((w) => w.id);
-  return writesIn([...events.filter((m) => ids.includes(m.id)), ...(await effectsOf(ids, signal))]);
+  // Whom a token names is known two messages later; a chain from there has it in the request.
+  const calls = (await effectsOf(ids, signal)).map((m) => m.id).join(",");
+  const named = calls
+    ? (await search({ "caused-by": calls, type: "api_server.identified", chain: "causes" }, signal)).events
+    : [];
+  return writesIn(events.filter((m) => ids.includes(m.id)).map((m) => named.find(({ id }) => id === m.id) ?? m));
 }
 
 /** The requests in a story that changed its object itself; where there is none, those that led to it. */

@@ -91,11 +91,8 @@ export interface Write extends Asker {
 const deeds: Record<string, string> = { POST: "create", PUT: "change", PATCH: "change", DELETE: "delete" };
 const resourcePath = /^\/(?:api|apis\/[^/]+)\/[^/]+(?:\/namespaces\/([^/]+))?\/([^/]+)(?:\/([^/]+))?(?:\/([^/]+))?/;
 
-/** The newest first. Whom a token names stands in the message that follows the request. */
+/** The newest first. */
 export function writesIn(messages: Message[]): Write[] {
-  const named = new Map(
-    messages.filter((m) => m.asked_by && !m.asked_by.verb).map((m) => [m.causes[0], m.asked_by?.user]),
-  );
   return messages
     .flatMap(({ id, enqueued, asked_by: by, note }) => {
       const [, namespace, plural, name, part = ""] = resourcePath.exec(by?.path ?? "") ?? [];
@@ -114,7 +111,7 @@ export function writesIn(messages: Message[]): Write[] {
           ...by,
           id,
           time: enqueued,
-          user: named.get(id) ?? by.user,
+
           wish: { scale: "scale", eviction: "evict" }[part] ?? wish,
           plural,
           namespace,
