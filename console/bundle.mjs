@@ -1,7 +1,5 @@
-// Bundles the application.
-//   node bundle.mjs        prints the body of built_files() (actors/console/built.hpp)
-//   node bundle.mjs DIR    writes the files there instead
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+// Bundles the application, and prints the body of built_files() (actors/console/built.hpp).
+import { readFileSync } from "node:fs";
 import { basename, extname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
@@ -45,10 +43,4 @@ function row({ name, bytes }) {
   return `{"${name}", "${types[extname(name)]}", {"${kept.toString("hex").replace(/../g, "\\x$&")}", ${kept.length}}},`;
 }
 
-const directory = process.argv[2];
-if (directory) {
-  mkdirSync(join(directory, "assets"), { recursive: true });
-  for (const file of files) writeFileSync(join(directory, file.name), file.bytes);
-} else {
-  console.log(`static constexpr file all[] = {\n${files.map(row).join("\n")}\n};\nreturn all;`);
-}
+console.log(`static constexpr file all[] = {\n${files.map(row).join("\n")}\n};\nreturn all;`);

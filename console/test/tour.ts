@@ -12,7 +12,9 @@ const page = await newPage();
 const view = page.getByRole("main");
 const dialog = page.getByRole("dialog");
 const panel = (name: string) => page.getByRole("region", { name });
-const visit = (path: string, by = page) => by.goto(`${origin}/console/${path}`);
+/** Chromium breaks its requests off when a network interface comes or goes, as those of masters do. */
+const visit = (path: string, by = page) =>
+  until(async () => (await by.goto(`${origin}/console/${path}`)) && (await by.locator("#console > *").count()));
 const look = async (name: string, at = page) => pictures && lookAt(at, `${pictures}/${name}`);
 const field = (of: string, path: string) => kubectl(`get ${of} -o jsonpath={${path}}`);
 const leader = (): string => JSON.parse(troupe("status -o json")).leader;
@@ -82,7 +84,7 @@ await step("chain: from kubectl apply to the container, over all processes", asy
   await look("chain");
   const circle = page.locator(".picked circle").first();
   const position = { x: Number(await circle.getAttribute("cx")), y: Number(await circle.getAttribute("cy")) };
-  await page.goto(page.url().replace(/&message=\d+/, ""));
+  await page.evaluate(() => history.replaceState(null, "", location.pathname));
   await page.locator(".plot").click({ position });
   await until(() => page.url().includes("message="));
   await press(view, "Actor");
@@ -96,6 +98,11 @@ await step("search: live, recorded, wrong", async () => {
   await visit("messages?q=type:engine.start_container");
   await follow(view.getByRole("table"), "engine.start_container");
   await sees(page.locator(".detail"), "kubelet/engine");
+  await visit("messages?q=since:1h");
+  const rows = async () => Number(await view.getByRole("table").getAttribute("aria-rowcount"));
+  const firstPage = await rows();
+  await view.getByRole("table").press("End");
+  await until(async () => (await rows()) > firstPage);
   await visit("messages?q=configmap/fresh&live=true");
   await sees(view, "No message that you may see matches");
   kubectl("get configmap fresh --ignore-not-found");
@@ -224,8 +231,9 @@ await step("actors and the debugger", async () => {
   await held.nth(1).waitFor({ state: "detached" });
   equal(kubectl("get rs -l app=held -o name"), "");
   await press(held, "Let in");
-  await until(() => kubectl("get rs -l app=held -o name"));
+  await held.waitFor({ state: "detached" });
   await press(tools, "Resume");
+  await until(() => kubectl("get rs -l app=held -o name"));
   await sees(tools, "A pause ends by itself");
   await press(tools, "Rule");
   await dialog.getByLabel("About the object").fill("nothing-of-this-name");

@@ -117,7 +117,9 @@ export function Cluster() {
         }
         says={
           sizes.filter(Boolean).join(", ") +
-          (sources.some((s) => s.failure?.code === 403) ? " (your roles show only a part of the cluster)" : "")
+          (sources.some((s) => s.failure?.code === 403)
+            ? " (your roles do not cover the whole cluster: choose a kind, then your namespace)"
+            : "")
         }
       />
       {count > 0 && (

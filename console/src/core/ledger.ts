@@ -13,12 +13,15 @@ export class Ledger {
   length = 0;
   /** Up to when the next page is to be asked for; absent: there is none. */
   next?: number;
+  /** Processes that did not answer for some page, with the reason. */
+  readonly missing = new Set<string>();
   private readonly blocks: { ids: BigUint64Array; times: Float64Array; texts: Uint32Array }[] = [];
   private readonly texts: string[] = [];
   private readonly numbers = new Map<string, number>();
 
   /** Each process has given its newest `limit`: the page is whole only back to where the first of them was cut. */
-  take({ events, more }: Found, limit: number): void {
+  take({ events, more, missing }: Found, limit: number): void {
+    for (const why of missing) this.missing.add(why);
     const given = new Map<string, { oldest: number; count: number }>();
     for (const m of events) {
       const of = given.get(m.process) ?? { oldest: m.enqueued, count: 0 };

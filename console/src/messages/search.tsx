@@ -37,7 +37,7 @@ function Results({ wanted, live }: { wanted: Query; live: boolean }) {
   const lacks = recorded.next !== undefined && recorded.length < goal;
   const load = async (signal: AbortSignal) => {
     const ledger = live ? new Ledger() : recorded;
-    if (ledger.length > 0 && (ledger.next === undefined || ledger.length >= goal)) return { ledger, missing: [] };
+    if (ledger.length > 0 && (ledger.next === undefined || ledger.length >= goal)) return ledger;
     const limit = goal === 1 ? 150 : goal === mostMessages ? 5000 : 1000;
     const found = await search(
       { ...wanted, limit, until: ledger.next ? nanoseconds(ledger.next) : wanted.until },
@@ -45,15 +45,15 @@ function Results({ wanted, live }: { wanted: Query; live: boolean }) {
     );
     signal.throwIfAborted();
     ledger.take(found, limit);
-    return { ledger, missing: found.missing ?? [] };
+    return ledger;
   };
   const loaded = useLoad(0, load, live ? 1500 : 0, lacks && recorded.length);
   const nearEnd = () => !live && setGoal(Math.min(mostMessages, Math.max(goal, recorded.length + 1)));
   return (
     <Await on={loaded}>
-      {({ ledger, missing }) => (
+      {(ledger) => (
         <>
-          <Missing of={missing} />
+          <Missing of={[...ledger.missing]} />
           {ledger.length === 0 ? (
             <Empty>No message that you may see matches.</Empty>
           ) : (
@@ -107,7 +107,7 @@ const localTime = (moment: number) =>
 export function Messages() {
   const { query } = useRoute();
   const { q = "" } = query;
-  const until = Date.parse(query.until ?? "");
+  const until = Date.parse(query.until ?? "") || 0;
   const [round, setRound] = useState(0);
   const wanted = useMemo(() => {
     try {

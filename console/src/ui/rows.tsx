@@ -28,7 +28,7 @@ export function Rows({ label, count, cells, heads, widths, rowHeight = 30, chose
 
   useLayoutEffect(() => {
     if (tail && atEnd.current) box.current?.scrollTo({ top: height });
-  }, [tail, height]);
+  }, [tail, height, sight]);
   useEffect(() => {
     if (chosen === undefined || chosen < 0 || sight <= 0 || (chosen >= first && chosen < end)) return;
     box.current?.scrollTo({ top: (chosen / count) * height - sight / 2 });
