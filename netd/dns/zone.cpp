@@ -38,6 +38,12 @@ std::string dashed_address(std::string label) {
   return packed_address(label);
 }
 
+/// web.default.svc.cluster.local.lan: what a client makes of a full name and the machine's search
+/// path, before it tries the name itself. Only below .local can that be nobody's real name.
+bool is_searched_in_vain(const name& asked, const name& domain) {
+  return domain.back() == "local" && !std::ranges::search(asked, joined({"svc"}, domain)).empty();
+}
+
 record_type address_type(const std::string& address) {
   return address.size() == 4 ? record_type::a : record_type::aaaa;
 }
@@ -255,6 +261,8 @@ std::optional<finding> zone::find(const question& asked) const {
     find_own(labels{about}.first(about.size() - with_.domain.size()), out);
     return out.take();
   }
+  if (is_searched_in_vain(about, with_.domain))
+    return finding{};
   auto address = reversed_address(about);
   if (address.empty())
     return std::nullopt;

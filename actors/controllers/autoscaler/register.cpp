@@ -65,16 +65,24 @@ void call(pointer self, api::request what, std::function<void(result<shared_byte
     });
 }
 
-api::request request_for(pointer self, const control::action& a) {
-  const auto* e = std::get_if<control::emit>(&a);
-  if (e == nullptr)
-    return *control::request_of(a);
-  const auto& said = self->state.events.note(*e, self->now(), self->state.random);
-  control::target at{{"", "v1", "events"}, e->about.ns, said.name};
-  auto body = control::event_body(*e, "horizontal-pod-autoscaler", said.name, said.first,
+/// A warning that comes every round is counted every round, and soon written only now and then.
+void record(pointer self, const control::emit& e) {
+  constexpr std::int64_t repeats = 20;
+  const auto& said = self->state.events.note(e, self->now(), self->state.random);
+  if (e.what == control::emit::kind::warning && said.count > repeats && said.count % repeats != 0)
+    return;
+  control::target at{{"", "v1", "events"}, e.about.ns, said.name};
+  auto body = control::event_body(e, "horizontal-pod-autoscaler", said.name, said.first,
                                   self->now(), said.count);
-  return said.count == 1 ? *control::request_of(control::create{at.of, at.ns, at.name, body})
-                         : *control::request_of(control::patch{at, body});
+  auto create = [self, at, body] {
+    call(self, *control::request_of(control::create{at.of, at.ns, at.name, body}), [](auto) {});
+  };
+  if (said.count == 1)
+    return create();
+  call(self, *control::request_of(control::patch{at, body}), [create](const auto& patched) {
+    if (!patched && patched.error().reason == reason::not_found)
+      create();
+  });
 }
 
 bool same_spec(const api::object& a, const api::object& b) {
@@ -99,14 +107,19 @@ void end_round(pointer self, const round& r) {
 
 /// A write that fails is made up for by the next round.
 void perform(pointer self, const round_ptr& r, const control::actions& todo) {
-  r->open = todo.size();
-  if (todo.empty())
-    return end_round(self, *r);
-  for (const auto& a : todo)
-    call(self, request_for(self, a), [self, r](const result<shared_bytes>&) {
+  for (const auto& a : todo) {
+    if (const auto* e = std::get_if<control::emit>(&a)) {
+      record(self, *e);
+      continue;
+    }
+    ++r->open;
+    call(self, *control::request_of(a), [self, r](const result<shared_bytes>&) {
       if (--r->open == 0)
         end_round(self, *r);
     });
+  }
+  if (r->open == 0)
+    end_round(self, *r);
 }
 
 void go_on(pointer self, const round_ptr& r) {

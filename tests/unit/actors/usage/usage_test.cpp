@@ -20,7 +20,7 @@ reading reading_at(duration steady, duration cpu, const char* container = "c1") 
   return out;
 }
 
-bool has(const std::string& text, const char* part) { return text.find(part) != std::string::npos; }
+bool has(std::string_view text, const char* part) { return text.find(part) != std::string::npos; }
 
 TEST_CASE("usage: both versions of control groups say the same") {
   temporary_directory made;

@@ -77,6 +77,7 @@ TEST_CASE("dns: the names of a cluster") {
          {"web" + here, type::aaaa, {}},
          {"nobody" + here, type::a, {}, none},
          {"web.ns" + here, type::a, {}, none},
+         {"web" + here + ".lan", type::a, {}, none},
          {"www.web" + here, type::a, {}, none},
          {"ns.svc.cluster.local", type::a, {}},
          {"other.svc.cluster.local", type::a, {}, none},
