@@ -48,7 +48,7 @@ def said(reply: dns.message.Message) -> list[str]:
 
 
 class Upstream:
-    """Every name has `address`, but by their first label: `none` does not exist, `many` has 200 addresses and
+    """Every name in .test and .local has `address`, but by their first label: `none` does not exist, `many` has 200 addresses and
     needs TCP, `old` is refused with EDNS, `held` is answered once `release` is set."""
 
     def __init__(self, port: int, address: str):
@@ -74,7 +74,7 @@ class Upstream:
         reply = dns.message.make_response(query)
         if first == "held":
             self.release.wait()
-        if first == "none":
+        if first == "none" or not name.endswith((".test.", ".local.")):
             reply.set_rcode(dns.rcode.NXDOMAIN)
             reply.authority.append(dns.rrset.from_text("test.", 900, "IN", "SOA", "ns.test. root.test. 1 1 1 1 900"))
         elif first == "old" and query.edns >= 0:

@@ -292,6 +292,7 @@ NODES = [
     ("cordon {node}", 0, r"^node/{node} cordoned$"),
     ("cordon {node}", 0, r"^node/{node} already cordoned$"),
     ("get node {node}", 0, r"^{node} +Ready,SchedulingDisabled "),
+    ("delete hpa web", 0, r'^horizontalpodautoscaler\.autoscaling "web" deleted'),  # it would take the idle second pod away
     ("scale deployment web --replicas=2", 0, r"^deployment\.apps/web scaled$"),  # its budget lets one of two go
     ("rollout status deployment/web --timeout=60s", 0, r'^deployment "web" successfully rolled out$'),
     ("drain {node} --pod-selector=app=web --ignore-daemonsets --timeout=60s", 0, r"^node/{node} drained$"),
