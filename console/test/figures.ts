@@ -45,11 +45,11 @@ async function firstLoad() {
   );
 }
 
-/** Of all masters and nodes together. */
+/** Of the masters together. */
 async function cost(): Promise<string> {
-  const { masters, nodes } = JSON.parse(troupe("status -o json"));
+  const { masters } = JSON.parse(troupe("status -o json"));
   const stat = (field: number): number =>
-    [...masters, ...nodes].reduce(
+    [...masters].reduce(
       (sum, { pid }) => sum + Number(readFileSync(`/proc/${pid}/stat`, "utf8").split(" ")[field - 1]),
       0,
     );
@@ -60,7 +60,7 @@ async function cost(): Promise<string> {
 }
 
 async function tenConsoles() {
-  console.log(`the cluster without consoles: ${await cost()}`);
+  console.log(`the three masters without consoles: ${await cost()}`);
   const views = [
     "",
     "actors",
