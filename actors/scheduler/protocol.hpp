@@ -46,6 +46,7 @@ template <class F> auto inspect(F& f, reasons_by_node_answer& m) {
 }
 struct look {
   using local_only = void;
+  instant due{}; // as it was armed
 };
 
 using scheduler_actor = caf::typed_actor<      //

@@ -184,10 +184,10 @@ void arm(pointer self) {
   auto at = now + wait_most;
   if (auto next = s.core->next(); next && s.asker)
     at = std::min(at, std::max(*next, now + 1ms));
-  if (s.armed && *s.armed > now && *s.armed <= at)
+  if (s.armed && *s.armed <= at) // also one that is due: it waits in the mailbox
     return;
   s.armed = at;
-  self->after(at - now, look{});
+  self->after(at - now, look{at});
 }
 
 void learn(pointer self, const client::informed::news& news) {
@@ -250,7 +250,9 @@ scheduler_actor::behavior_type behave(pointer self, scheduler_settings with) {
     [self](const why_not& m) -> kernel::reply<reasons_by_node_answer> {
       return reasons_of(self, m.uid);
     },
-    [self](const look&) {
+    [self](const look& m) {
+      if (self->state.armed != m.due)
+        return; // an earlier one was armed since, and arms the next
       self->state.armed.reset();
       if (self->now() - self->state.subscribed >= client::inform_every)
         subscribe(self);
