@@ -92,12 +92,16 @@ bool refers_to(const json& pod, reference what, text name) {
 
 bool pods_refer(const store::view& view, text node, text ns, reference what, text name) {
   auto everybodys = what == reference::config_map && name == root_ca;
-  auto derived = what == reference::claim; // the name of a generic ephemeral volume's claim
+  // The name of a generic ephemeral volume's claim begins with its pod's.
+  auto derived = [&](text key) {
+    return what == reference::claim && name.starts_with(key.substr(key.rfind('/') + 1));
+  };
   auto quoted = "\"" + std::string{name} + "\"";
   auto found = false;
   view.scan({.prefix = "/registry/core/pods/" + std::string{ns} + "/", .from = {}, .limit = 0},
             [&](const store::record_ptr& pod) {
-              auto possible = everybodys || derived || pod->value.find(quoted) != std::string::npos;
+              auto possible =
+                everybodys || derived(pod->key) || pod->value.find(quoted) != std::string::npos;
               if (!possible || !is_bound(pod, node))
                 return true;
               auto tree = json::parse(pod->value, nullptr, false);
