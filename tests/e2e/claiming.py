@@ -44,6 +44,9 @@ class Storing(Cluster):
     """kubectl acts; what is waited for is polled without it, which costs far less."""
 
     def __init__(self, **options: Any) -> None:
+        if options.get("runtime") == "simulated":  # it takes no images
+            super().__init__(**options)
+            return
         with tempfile.TemporaryDirectory() as images:
             subprocess.run([os.path.join(ROOT, "examples/images/build"), images], check=True)
             super().__init__(images=[os.path.join(images, "busybox.tar")], **options)

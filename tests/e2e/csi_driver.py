@@ -11,7 +11,7 @@ from typing import Any, Callable
 import csi_pb2 as csi
 import grpc
 import registration_pb2 as registration
-from google.protobuf.json_format import MessageToDict
+from google.protobuf.json_format import MessageToDict  # type: ignore[import]
 
 NAME, NODE = "files.example.com", sys.argv[1]
 SOCKET = f"/var/lib/kubelet/plugins/{NAME}.sock"

@@ -9,6 +9,7 @@ from typing import Any, Callable
 
 from claiming import PATIENCE, Storing, Tree, claim, on, pod, thing, volume
 from cluster import ROOT, expect, until
+from strangers import Api, trusting_none
 
 DRIVER = "files.example.com"
 
@@ -69,6 +70,8 @@ class CsiRows:
         c.reaches("pod/two")
         c.sh("one", "echo kept >/part/row")
         expect((self.store / "files/part/row").exists(), "it writes to the driver's files")
+        other = Api(c, trusting_none(c.path("node-2", "pki", "node.crt"), c.path("node-2", "pki", "node.key")))
+        expect(other.ask("GET", "/api/v1/namespaces/default/secrets/key")[0] == 403, "only its node reads the volume's Secret")
         how = self.calls("NodePublishVolume")[0]["volumeCapability"]
         expect(how["mount"] == {"mountFlags": ["noatime"]}, how)
         c.create(claim("extra", storageClassName="files"), pod("extra", "extra", **on("node-1")))
