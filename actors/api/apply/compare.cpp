@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 namespace troupe::apply {
 namespace {
@@ -91,14 +92,8 @@ private:
   };
 
   void entries(const schema::type& list, const json* before, const json* after, difference& out) {
-    std::vector<std::pair<step, entry>> all;
-    auto slot = [&](const json& e) -> entry& {
-      auto at = entry_step(list, e);
-      auto known = std::find_if(all.begin(), all.end(), [&](auto& a) { return a.first == at; });
-      if (known != all.end())
-        return known->second;
-      return all.emplace_back(std::move(at), entry{}).second;
-    };
+    std::map<step, entry> all;
+    auto slot = [&](const json& e) -> entry& { return all[entry_step(list, e)]; };
     if (before && before->is_array())
       for (const auto& e : *before)
         slot(e).before.push_back(&e);
@@ -106,7 +101,7 @@ private:
       for (const auto& e : *after)
         slot(e).after.push_back(&e);
     for (auto& [at, e] : all)
-      note(out, std::move(at), compare_entry(list, e));
+      note(out, at, compare_entry(list, e));
   }
 
   /// Entries that stand twice are one thing: changed, added or removed as a whole.
@@ -157,19 +152,12 @@ void state_members(const schema::type* of, const json& value, path_set& out) {
 }
 
 void state_entries(const schema::type& list, const json& value, path_set& out) {
-  std::vector<step> seen;
-  std::vector<step> twice;
-  for (const auto& e : value) {
-    auto at = entry_step(list, e);
-    auto known = std::find(seen.begin(), seen.end(), at) != seen.end();
-    (known ? twice : seen).push_back(std::move(at));
-  }
-  for (const auto& e : value) {
-    auto at = entry_step(list, e);
-    auto doubled = std::find(twice.begin(), twice.end(), at) != twice.end();
-    auto below = doubled ? path_set{} : state(list.element, e).below;
-    out.add(std::move(at), true, std::move(below));
-  }
+  std::map<step, const json*> all; // null: it stands twice
+  for (const auto& e : value)
+    if (auto [at, first] = all.emplace(entry_step(list, e), &e); !first)
+      at->second = nullptr;
+  for (const auto& [at, e] : all)
+    out.add(at, true, e ? state(list.element, *e).below : path_set{});
 }
 
 stated state(const schema::type* of, const json& value) {
