@@ -1,4 +1,4 @@
-# For Gateway API's definition, which has more rules than any other that we know.
+# For the HTTPRoute definition of Gateway API.
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata: {name: shop}
