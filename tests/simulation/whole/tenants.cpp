@@ -94,7 +94,7 @@ void tenants::send(api::request what) {
   ask(c_.world, master->wires.workers().front(), client::call{std::move(what)}, 15s,
       [this, master](const result<client::called>& r) {
         if (r && r->answer.code == 422)
-          c_.to.violation("a tenant's request is invalid: " + *r->answer.body);
+          c_.to.violation("a tenant's request is invalid: " + std::string{*r->answer.body});
       });
 }
 
