@@ -31,8 +31,8 @@ json node_row(const up::process_state& p, const result<json>& told,
   json row = {
     {"name", p.name}, {"pid", p.pid},   {"address", p.address},  {"ready", ready.contains(p.name)},
     {"rss_bytes", 0}, {"pss_bytes", 0}, {"restarts", p.restarts}};
-  if (told)
-    for (const char* key : {"pid", "rss_bytes", "pss_bytes"})
+  if (told) // not the pid: a node knows only that in its own namespace, here somebody else's
+    for (const char* key : {"rss_bytes", "pss_bytes"})
       if (told->contains(key))
         row[key] = told->at(key);
   return row;
