@@ -24,7 +24,6 @@ public:
   type& make_type() { return types_.emplace_back(); }
   bounds& make_bounds() { return bounds_.emplace_back(); }
   resource& make_resource() { return resources_.emplace_back(); }
-  custom_kind& make_custom() { return customs_.emplace_back(); }
 
 private:
   std::deque<std::string> texts_;
@@ -35,7 +34,6 @@ private:
   std::deque<type> types_;
   std::deque<bounds> bounds_;
   std::deque<resource> resources_;
-  std::deque<custom_kind> customs_;
 };
 
 /// The type of a whole object whose openAPIV3Schema is `schema` (a JSONSchemaProps, structural;
