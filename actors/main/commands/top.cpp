@@ -66,7 +66,7 @@ bool take_key(debug::screen_form& form) {
   static const std::map<char, std::string> sorts{
     {'b', "busy"}, {'m', "rate"}, {'w', "waiting"}, {'r', "restarts"}, {'t', "tree"}};
   char key = 0;
-  if (read(STDIN_FILENO, &key, 1) != 1 || key == 'q')
+  if (::read(STDIN_FILENO, &key, 1) != 1 || key == 'q')
     return false;
   auto by = key == '5' || key == '6' ? form.rows / 2 : 1;
   if (key == 'B' || key == 'j' || key == '6')

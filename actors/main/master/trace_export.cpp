@@ -44,7 +44,7 @@ struct exporter {
     auto way = search_linked(all, {.query = "ids=" + std::to_string(raw(request.id)),
                                    .causes = true,
                                    .back_to = std::to_string(from)});
-    auto done = send_to_collector(endpoint, following(way.events, raw(request.causes.back())));
+    auto done = send_to_collector(endpoint, led_to_by(way.events, raw(request.causes.back())));
     if (!done && !failing)
       std::cerr << "troupe: " << done.error().message << std::endl;
     failing = !done;

@@ -129,7 +129,7 @@ trace_answer search_trace(const std::vector<std::string>& processes, const trace
   return s.take();
 }
 
-trace_events following(const trace_events& events, std::uint64_t first) {
+trace_events led_to_by(const trace_events& events, std::uint64_t first) {
   std::map<std::uint64_t, std::vector<std::uint64_t>> effects;
   for (const auto& e : events)
     for (const auto& c : e.value("causes", json::array()))

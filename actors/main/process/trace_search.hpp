@@ -38,7 +38,7 @@ trace_answer search_trace(const std::vector<std::string>& processes, const trace
                           const ask_process& ask);
 
 /// The message `first` and all among `events` that it led to, in their order.
-trace_events following(const trace_events& events, std::uint64_t first);
+trace_events led_to_by(const trace_events& events, std::uint64_t first);
 
 /// In order of time; what two processes or pages both had stays once.
 void put_in_order(trace_events& events);
