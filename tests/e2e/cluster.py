@@ -58,7 +58,8 @@ def until(fact, within, what):
             seen = why
         if time.monotonic() > deadline:
             raise Failed(f"{what}: not within {within} s; last seen: {str(seen)[:600]}")
-        time.sleep(0.02)
+        waited = time.monotonic() - (deadline - within)
+        time.sleep(min(max(0.02, waited / 5), 0.5))  # kubectl without a pause takes a core from what is waited for
 
 
 class Result:

@@ -1,4 +1,5 @@
 #include "config/api/views/scheduling.hpp"
+#include "config/api/views/storage.hpp"
 
 #include <doctest/doctest.h>
 
