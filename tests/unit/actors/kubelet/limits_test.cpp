@@ -34,7 +34,7 @@ TEST_CASE("limits: what is reserved, for the system and for Troupe, is not for p
 TEST_CASE("limits: what is not served is said, unless nobody asked for it") {
   CHECK(without_effect("systemReserved", {{"cpu", "1"}, {"pid", "100"}})
         == std::vector<std::string>{
-          "the setting systemReserved has no effect yet for pid: processes are not counted"});
+          "the setting systemReserved has no effect yet for pid: no process ids are kept back"});
   std::map<std::string, std::string> standard = {{"memory.available", "100Mi"},
                                                  {"imagefs.available", "15%"}};
   CHECK(without_effect("evictionHard", standard, standard).empty());
