@@ -1,6 +1,8 @@
 // Precompiled for every target of actors/ (and for nothing else).
 #pragma once
 
+#include "config/base/instances.hpp"
+
 #include <caf/all.hpp>
 #include <nlohmann/json.hpp>
 

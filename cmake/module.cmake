@@ -11,12 +11,15 @@ function(troupe_unity target alone)
   endif()
 endfunction()
 
-# Without groups each source is read by itself, and half of that time would go into the same headers.
+# The target's sources begin with the header that `from` has precompiled.
 function(troupe_precompiled target from)
-  if(NOT TROUPE_UNITY)
-    target_precompile_headers(${target} REUSE_FROM ${from})
-  endif()
+  target_precompile_headers(${target} REUSE_FROM ${from})
+  target_link_libraries(${target} PRIVATE config_instances)
 endfunction()
+
+# Modules that no request, write or pod waits for: -O1 takes a third less time than -O2.
+set(troupe_cold_modules
+  "^(actors_(main|debug|console|bench$)|why$|config_(settings|bootstrap|kubeconfig)|runtime_preflight)")
 
 # troupe_module(store_raft SOURCES a.cpp b.cpp USES config_base LINKS Threads::Threads)
 function(troupe_module name)
@@ -28,9 +31,12 @@ function(troupe_module name)
     target_link_libraries(${name} PUBLIC ${arg_USES} ${arg_LINKS})
     if(name MATCHES "^actors_" AND NOT name STREQUAL "actors_pch")
       target_link_libraries(${name} PUBLIC CAF::core)
-      target_precompile_headers(${name} REUSE_FROM actors_pch)
+      troupe_precompiled(${name} actors_pch)
     else()
       troupe_precompiled(${name} config_pch)
+    endif()
+    if(name MATCHES "${troupe_cold_modules}")
+      target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
     endif()
   else()
     add_library(${name} INTERFACE)
@@ -49,8 +55,10 @@ endfunction()
 # troupe_busy(store_raft): for what property tests spend their seconds in: optimized in `dev` too,
 # since a test that runs 15 times longer costs more than the build saves.
 function(troupe_busy target)
-  target_compile_options(${target} PRIVATE $<$<CONFIG:Debug>:-O1>)
-  set_target_properties(${target} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON) # made for -O0
+  if(CMAKE_BUILD_TYPE STREQUAL Debug)
+    target_compile_options(${target} PRIVATE -O1)
+    set_target_properties(${target} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON) # made for -O0
+  endif()
 endfunction()
 
 # troupe_test(unit_store_raft SOURCES core_test.cpp USES store_raft): a doctest program, run by ctest.
@@ -63,13 +71,15 @@ function(troupe_test name)
   if(TROUPE_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL Release)
     target_compile_options(${name} PRIVATE -O0)
   endif()
-  troupe_precompiled(${name} tests_pch)
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE tests_main ${arg_USES} ${arg_LINKS})
   target_compile_definitions(${name} PRIVATE TROUPE_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
     TROUPE_BINARY_DIR="${PROJECT_BINARY_DIR}")
   if(arg_PCH)
     target_link_libraries(${name} PRIVATE CAF::core)
+    troupe_precompiled(${name} tests_caf_pch)
+  else()
+    troupe_precompiled(${name} tests_pch)
   endif()
   add_test(NAME ${name} COMMAND ${name})
   if(NOT arg_TIMEOUT)

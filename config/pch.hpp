@@ -1,6 +1,8 @@
-// Precompiled for every target outside of actors/ in builds without groups (cmake/module.cmake):
+// Precompiled for every target outside of actors/ (cmake/module.cmake):
 // what nearly every source includes and none of us changes.
 #pragma once
+
+#include "config/base/instances.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -6,4 +6,4 @@ troupe_module(why
   ALONE placement.cpp
   USES actors_scheduler api_apply api_pipeline config_batch config_codec config_schema config_api config_api_views
   LINKS nlohmann_json::nlohmann_json)
-add_library(actors_why ALIAS why) # pure code: no CAF, no precompiled header
+add_library(actors_why ALIAS why) # pure code: no CAF

@@ -1,1 +1,5 @@
 troupe_module(config_base SOURCES failure.cpp encoding.cpp LINKS Threads::Threads)
+
+# No module: the precompiled header says that these are compiled elsewhere.
+add_library(config_instances STATIC instances.cpp)
+target_include_directories(config_instances PRIVATE ${PROJECT_SOURCE_DIR})

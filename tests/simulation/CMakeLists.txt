@@ -38,4 +38,8 @@ target_link_libraries(simulation_whole PRIVATE tests_seeds actors_main_master ac
   runtime_fake nlohmann_json::nlohmann_json)
 add_test(NAME simulation_whole COMMAND simulation_whole --seed 1 --twice)
 
+foreach(target tests_cluster tests_seeds simulation simulation_whole)
+  troupe_precompiled(${target} actors_pch)
+endforeach()
+
 troupe_test(simulation_etcd_bugs PCH SOURCES etcd_bugs_test.cpp USES tests_cluster store_watch)

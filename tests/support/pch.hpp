@@ -1,7 +1,6 @@
-// Precompiled for every test in builds without groups (cmake/module.cmake).
+// Precompiled for every test (cmake/module.cmake).
 #pragma once
 
 #include "config/pch.hpp"
 
-#include <caf/all.hpp>
 #include <doctest/doctest.h>

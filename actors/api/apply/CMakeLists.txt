@@ -3,4 +3,4 @@ troupe_module(api_apply
           reshape.cpp update.cpp apply.cpp last_applied.cpp
   USES config_api config_schema
   LINKS nlohmann_json::nlohmann_json)
-add_library(actors_api_apply ALIAS api_apply) # pure code: no CAF, no precompiled header
+add_library(actors_api_apply ALIAS api_apply) # pure code: no CAF

@@ -4,4 +4,4 @@ troupe_module(api_auth
   ALONE tokens.cpp oidc.cpp bearer.cpp
   USES config_api config_codec config_pki store_base
   LINKS nlohmann_json::nlohmann_json)
-add_library(actors_api_auth ALIAS api_auth) # pure code: no CAF, no precompiled header
+add_library(actors_api_auth ALIAS api_auth) # pure code: no CAF

@@ -3,4 +3,4 @@ troupe_module(api_patch
   ALONE strategic.cpp
   USES config_schema
   LINKS nlohmann_json::nlohmann_json)
-add_library(actors_api_patch ALIAS api_patch) # pure code: no CAF, no precompiled header
+add_library(actors_api_patch ALIAS api_patch) # pure code: no CAF

@@ -3,4 +3,4 @@ troupe_module(api_pod_security
   ALONE restricted.cpp
   USES api_rules config_base
   LINKS nlohmann_json::nlohmann_json)
-add_library(actors_api_pod_security ALIAS api_pod_security) # pure code: no CAF, no precompiled header
+add_library(actors_api_pod_security ALIAS api_pod_security) # pure code: no CAF

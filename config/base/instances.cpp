@@ -1,0 +1,2 @@
+#define TROUPE_INSTANCE template
+#include "config/base/instances.hpp"
