@@ -1,8 +1,12 @@
 #include "config/api/peek.hpp"
 
 #include <algorithm>
-#include <array>
+#include <bit>
 #include <cstdint>
+#include <utility>
+#if defined(__SSE2__)
+#include <emmintrin.h>
+#endif
 
 namespace troupe::api {
 namespace {
@@ -20,32 +24,80 @@ std::size_t skip_string(std::string_view s, std::size_t at) {
   return std::min(at + 1, s.size());
 }
 
-enum class mark : std::uint8_t { none, quote, open, close };
+constexpr std::size_t stride = 64; // bytes that are looked at together
 
-constexpr std::array<mark, 256> make_marks() {
-  std::array<mark, 256> out{};
-  out['"'] = mark::quote;
-  out['{'] = out['['] = mark::open;
-  out['}'] = out[']'] = mark::close;
+/// Where the bytes that give structure stand in a stride: bit n is byte n.
+struct marks {
+  std::uint64_t quotes = 0;
+  std::uint64_t backslashes = 0;
+  std::uint64_t opens = 0;
+  std::uint64_t closes = 0;
+};
+
+/// Of the start of `s`. Square brackets differ from curly ones in bit 0x20 alone.
+marks marks_of(std::string_view s) {
+  marks out;
+  auto size = std::min(s.size(), stride);
+  std::size_t at = 0;
+#if defined(__SSE2__)
+  for (; at + 16 <= size; at += 16) {
+    auto bytes = _mm_loadu_si128(reinterpret_cast<const __m128i*>(s.data() + at));
+    auto curly = _mm_or_si128(bytes, _mm_set1_epi8(0x20));
+    auto where = [at](__m128i in, char c) {
+      return static_cast<std::uint64_t>(_mm_movemask_epi8(_mm_cmpeq_epi8(in, _mm_set1_epi8(c))))
+             << at;
+    };
+    out.quotes |= where(bytes, '"');
+    out.backslashes |= where(bytes, '\\');
+    out.opens |= where(curly, '{');
+    out.closes |= where(curly, '}');
+  }
+#endif
+  for (; at < size; ++at) {
+    out.quotes |= std::uint64_t{s[at] == '"'} << at;
+    out.backslashes |= std::uint64_t{s[at] == '\\'} << at;
+    out.opens |= std::uint64_t{(s[at] | 0x20) == '{'} << at;
+    out.closes |= std::uint64_t{(s[at] | 0x20) == '}'} << at;
+  }
   return out;
 }
-constexpr auto marks = make_marks();
+
+/// Follows strings from one stride to the next.
+class quoting {
+public:
+  /// The bytes of the next stride that stand within a string.
+  std::uint64_t within(const marks& m) {
+    std::uint64_t escaped = std::exchange(escapes_next_, false) ? 1 : 0;
+    for (auto left = m.backslashes & ~escaped; left != 0;) {
+      auto first = left & -left;
+      escaped |= first << 1;
+      escapes_next_ = first << 1 == 0;
+      left &= ~(first | first << 1);
+    }
+    auto out = m.quotes & ~escaped;
+    for (std::size_t by = 1; by < stride; by *= 2) // each bit: whether the quotes up to it are odd
+      out ^= out << by;
+    if (is_open_)
+      out = ~out;
+    is_open_ = out >> (stride - 1) != 0;
+    return out;
+  }
+
+private:
+  bool is_open_ = false;
+  bool escapes_next_ = false;
+};
 
 /// `at` stands on '{' or '['; the result behind the bracket that closes it.
 std::size_t skip_nested(std::string_view s, std::size_t at) {
-  for (int depth = 0; at < s.size();) {
-    switch (marks[static_cast<std::uint8_t>(s[at])]) {
-    case mark::none: ++at; break;
-    case mark::quote: at = skip_string(s, at); break;
-    case mark::open:
-      ++depth;
-      ++at;
-      break;
-    case mark::close:
-      ++at;
-      if (--depth == 0)
-        return at;
-      break;
+  quoting strings;
+  for (int depth = 0; at < s.size(); at += stride) {
+    auto m = marks_of(s.substr(at));
+    for (auto left = (m.opens | m.closes) & ~strings.within(m); left != 0; left &= left - 1) {
+      auto n = std::countr_zero(left);
+      depth += static_cast<int>(m.opens >> n & 1) * 2 - 1;
+      if (depth == 0)
+        return at + n + 1;
     }
   }
   return s.size();

@@ -52,6 +52,15 @@ TEST_CASE("peek: finds what a parser finds, in plain, spaced and escaped text") 
   }
 }
 
+TEST_CASE("peek: escapes and brackets in strings are passed over wherever they stand") {
+  for (const char* odd : {"\"]", "\\", "\\\"}", "\\\\", "\\\\\"[", "\n}"})
+    for (std::size_t before = 0; before < 200; ++before) {
+      auto text = json::array({std::string(before, ']') + odd, json::array({odd})}).dump();
+      CHECK(skip_value(text, 0) == text.size());
+      CHECK(skip_value(text + ",[\"" + std::string(100, ']') + "\"]]", 0) == text.size());
+    }
+}
+
 TEST_CASE("peek: strings of a map, and nothing where nothing is") {
   constexpr std::string_view body =
     R"({"metadata":{"labels":{"a":"b","c/d":"\u00fc"}},"x":null,"n":12})";
