@@ -145,8 +145,14 @@ private:
     auto metadata = known_.names_only && !from.source->literal;
     if (metadata && (n.other == "name" || n.other == "generateName"))
       return {kind::string, longest_name};
-    const auto* found = metadata ? nullptr : from.source->find(n.other);
-    return found ? type_of(*found->of) : refuse(n, "undefined field '" + n.name + "'");
+    constexpr auto embedded_metadata = "metadata"; // its schema may declare more than the names
+    const auto* found = from.source->find(n.other);
+    if (!found || (metadata && from.name != embedded_metadata))
+      return refuse(n, "undefined field '" + n.name + "'");
+    auto out = metadata ? type{kind::dyn, longest_name} : type_of(*found->of);
+    if (from.source->embedded && !found->of->literal)
+      out.name = embedded_metadata;
+    return out;
   }
 
   estimate call(node& n, const std::vector<type>& given) {
@@ -178,7 +184,8 @@ private:
     if (!subject.is(kind::map) || !n.other.empty())
       locals_.push_back(subject.inner());
     // Kubernetes estimates an element of a computed list by the size of `self`
-    auto computed = n.parts[0].what == step::call || n.parts[0].what >= step::bind;
+    auto computed = n.parts[0].what == step::call || n.parts[0].what == step::list
+                    || n.parts[0].what >= step::bind;
     if (computed && !known_.variables.empty())
       locals_.back().most = std::min(locals_.back().most, known_.variables[0].of.most);
   }

@@ -6,7 +6,7 @@
 
 namespace troupe::cel {
 
-/// Of a step itself, without its parts and rounds; not of a call.
+/// The estimate of a step itself, without its parts and rounds; not of a call.
 constexpr std::uint64_t cost_of(step what) {
   switch (what) {
   case step::variable:
@@ -49,6 +49,13 @@ inline std::uint64_t size_for_cost(const value& v) {
 
 /// Of a call, by the sizes of its first and second argument.
 std::uint64_t cost_of(price rule, std::uint64_t first, std::uint64_t second);
+
+/// Of a call that runs. Strings count in characters.
+std::uint64_t cost_of(price rule, const value& first, const value& second, evaluation& run);
+
+/// Sets `fare` and `flat` of a node whose parts have theirs. Kubernetes runs several things for
+/// less than it estimates, and what it gets through must get through here.
+void set_fare(node& n);
 
 /// What a call costs at worst; says in `gives` how large its result can be.
 std::uint64_t estimate_call(const overload& called, const node& call, std::span<const type> given,

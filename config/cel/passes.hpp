@@ -4,6 +4,8 @@
 #include "config/cel/program.hpp"
 #include "config/cel/syntax.hpp"
 
+#include <functional>
+
 namespace troupe::cel {
 
 /// Finds what names mean: locals, variables, types, functions with dots. Unknown ones stay names.
@@ -19,5 +21,14 @@ result<estimate> check(node& root, const declarations& known, std::string_view s
 
 /// `locals` has room for what resolve() counted. Throws exhausted.
 value walk(const node& root, std::span<value> locals, evaluation& run);
+
+struct certainty {
+  std::uint64_t cost = 0;       // at least, of an evaluation that gives a value
+  std::optional<value> gives{}; // always, and at just that cost; may be an error
+};
+/// Evaluates a part that names nothing outside of itself.
+using rehearsal = std::function<certainty(const node&)>;
+/// No evaluation gives a value for less.
+std::uint64_t floor_of(const node& root, const rehearsal& rehearse);
 
 } // namespace troupe::cel

@@ -36,6 +36,9 @@ public:
   const type& gives() const;
   /// At worst, by the sizes that the variables' types allow.
   std::uint64_t estimated_cost() const;
+  /// No inputs make it give a value for less. Its parts that name no variable are evaluated in
+  /// `run`; once that is out of time or memory, they count as free.
+  std::uint64_t least_cost(evaluation& run) const;
   /// Whether it names the variable at that place.
   bool uses(std::size_t place) const;
 

@@ -48,6 +48,8 @@ struct node {
   bool lenient = false;
   bool if_present = false;  // with `?` within a list, map or object
   bool on_receiver = false; // call
+  bool flat = false;        // call: it costs its fare, whatever the arguments are
+  std::uint8_t fare = 0;    // what the step itself costs when it runs
   std::uint32_t at = 0;     // offset in the source, in bytes
   std::uint32_t height = 1;
   std::uint32_t place = 0;

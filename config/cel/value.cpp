@@ -100,19 +100,24 @@ double as_real(const value& number) {
                                     : static_cast<double>(number.integer);
 }
 
-value of_map(std::span<entry> all, evaluation& run) {
+value of_map(std::span<entry> all, evaluation& run, bool last_wins) {
   for (const auto& e : all)
     if (!e.key.is(kind::string) && !e.key.is(kind::boolean) && !e.key.is(kind::integer)
         && !e.key.is(kind::natural))
       return run.error("unsupported key type: " + std::string{name_of(e.key.what)});
-  std::sort(all.begin(), all.end(), [&](const entry& a, const entry& b) {
+  std::stable_sort(all.begin(), all.end(), [&](const entry& a, const entry& b) {
     run.work(1 + a.key.size / 64);
     return key_before(a.key, b.key);
   });
-  for (std::size_t i = 1; i < all.size(); ++i)
-    if (!key_before(all[i - 1].key, all[i].key))
-      return run.error("insert failed: key " + plain_text(all[i].key) + " already exists");
-  return pointing(kind::map, all.data(), all.size());
+  std::size_t count = 0;
+  for (const auto& one : all) {
+    if (count == 0 || key_before(all[count - 1].key, one.key))
+      ++count;
+    else if (!last_wins)
+      return run.error("insert failed: key " + plain_text(one.key) + " already exists");
+    all[count - 1] = one;
+  }
+  return pointing(kind::map, all.data(), count);
 }
 
 std::optional<value> look_up(const value& map, const value& key, evaluation& run) {
@@ -143,7 +148,7 @@ std::optional<int> order(const value& a, const value& b) {
 
 bool equal(const value& a, const value& b, evaluation& run) {
   run.work(1);
-  if (a.what != b.what)
+  if (a.what != b.what && !(a.has_keys() && b.has_keys()))
     return order(a, b) == 0;
   switch (a.what) {
   case kind::null: return true;

@@ -57,6 +57,7 @@ std::optional<kind> kind_named(std::string_view name);
 struct value {
   kind what = kind::null;
   bool in_tree = false;   // list, map, object: `held` is a JSON tree
+  std::int16_t zone = 0;  // timestamp: minutes east of UTC that it was written with
   std::uint32_t size = 0; // bytes of a text, entries of a list or map, nanoseconds of a timestamp
   union {
     std::int64_t integer = 0; // also 0 or 1 of a bool, nanoseconds of a duration, Unix seconds
@@ -71,6 +72,8 @@ struct value {
   bool failed() const { return is(kind::error); }
   bool is_true() const { return is(kind::boolean) && integer != 0; }
   bool is_number() const { return is(kind::integer) || is(kind::natural) || is(kind::real); }
+  /// Where no types are known, an object is a map like any other.
+  bool has_keys() const { return is(kind::map) || is(kind::object); }
   /// Of a string, bytes, the name of a type, the message of an error.
   std::string_view text() const { return {static_cast<const char*>(held), size}; }
   template <class T> const T& as() const { return *static_cast<const T*>(held); }
@@ -100,7 +103,7 @@ inline value of_real(double number) {
   return out;
 }
 inline value pointing(kind what, const void* held, std::size_t size = 0) {
-  value out{what, false, static_cast<std::uint32_t>(size)};
+  value out{what, false, 0, static_cast<std::uint32_t>(size)};
   out.held = held;
   return out;
 }
@@ -115,8 +118,9 @@ inline value of_error(const char* message) { return of_text(message, kind::error
 inline value none() { return pointing(kind::optional, nullptr); }
 inline value no_overload() { return of_error("no such overload"); }
 
-/// Sorts the entries and points to them. An error if a key stands twice or cannot be one.
-value of_map(std::span<entry> all, evaluation& run);
+/// Sorts the entries and points to them. An error if a key cannot be one, or stands twice unless
+/// the `last_wins`.
+value of_map(std::span<entry> all, evaluation& run, bool last_wins = false);
 /// A tree as its schema reads it (dates, durations, bytes, objects); `of` null: as JSON.
 value of_tree(const json& tree, const schema::type* of, evaluation& run);
 /// Nothing for what JSON cannot say.

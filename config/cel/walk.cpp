@@ -40,7 +40,8 @@ public:
     run_.work(1);
     if (n.what == step::constant)
       return n.constant;
-    run_.charge(cost_of(n.what));
+    if (n.what != step::select && n.what != step::index) // these pay when they find
+      run_.charge(n.fare);
     switch (n.what) {
     case step::name: return run_.error("no such attribute(s): " + n.name);
     case step::variable: return run_.given().variable(n.place, run_);
@@ -86,14 +87,17 @@ private:
         return given[i];
     for (const auto* one : n.overloads)
       if (one->accepts(given)) {
-        run_.charge(cost_of(one->costs, size_for_cost(room[0]), size_for_cost(room[1])));
+        if (n.flat) // a list's elements count as work when they are looked at
+          run_.work(room[0].is(kind::string) || room[0].is(kind::bytes) ? room[0].size / 64 : 0);
+        else
+          run_.charge(cost_of(one->costs, room[0], room[1], run_));
         return one->perform(given, run_);
       }
     return no_overload();
   }
 
   std::optional<value> find(const value& from, const value& key, bool may_lack) {
-    if (from.is(kind::map) || from.is(kind::object))
+    if (from.has_keys())
       return look_up(from, key, run_);
     if (!from.is(kind::list))
       return may_lack && !run_.as_kubernetes() ? std::optional{missing(from, key)} : std::nullopt;
@@ -126,6 +130,7 @@ private:
     auto found = find(from, key, lenient || n.what == step::has);
     if (n.what == step::has)
       return found && found->failed() ? *found : of_bool(found.has_value());
+    run_.charge(found ? n.fare : 0);
     if (lenient)
       return found ? run_.some(*found) : none();
     return found ? *found : missing(from, key);
@@ -134,7 +139,7 @@ private:
   value on_optional(const node& n) {
     auto subject = visit(n.parts[0]);
     if (!subject.is(kind::optional))
-      return refusal_of(subject);
+      return n.what == step::or_else && run_.as_kubernetes() ? subject : refusal_of(subject);
     if (!subject.held)
       return n.what == step::or_else ? visit(n.parts[1]) : subject;
     if (n.what == step::or_else)
@@ -177,12 +182,12 @@ private:
         out[count++] = {key, *v};
       }
     }
-    return of_map(out.first(count), run_);
+    return of_map(out.first(count), run_, run_.as_kubernetes());
   }
 
   /// Sets the locals for one element after the other, until `ends` answers true.
   template <class Round> void each(const node& n, const value& range, Round ends) {
-    auto pairs = range.is(kind::map) ? entries(range, run_) : std::span<const entry>{};
+    auto pairs = range.has_keys() ? entries(range, run_) : std::span<const entry>{};
     for (std::size_t i = 0; i < range.size; ++i) {
       auto one = pairs.empty() ? entry{of_size(i), element(range, i, run_)} : pairs[i];
       locals_[n.place] = n.other.empty() && pairs.empty() ? one.mapped : one.key;
@@ -195,7 +200,7 @@ private:
 
   value loop(const node& n) {
     auto range = visit(n.parts[0]);
-    if (!range.is(kind::list) && !range.is(kind::map))
+    if (!range.is(kind::list) && !range.has_keys())
       return refusal_of(range);
     if (n.what != step::all && n.what != step::exists)
       return gather(n, range);
@@ -213,7 +218,7 @@ private:
     value last;
     each(n, range, [&] {
       auto wanted = only_tests || n.parts.size() == 3 ? visit(n.parts[1]) : of_bool(true);
-      run_.charge(wanted.is_true() ? cost_of_round(n.what) : 1);
+      run_.charge(wanted.is_true() ? cost_of_round(n.what) : 0);
       if (wanted.is_true()) {
         last = only_tests ? locals_[n.place] : visit(n.parts.back());
         kept.push_back({locals_[n.place], last});

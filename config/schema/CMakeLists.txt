@@ -11,6 +11,6 @@ add_custom_command(OUTPUT ${schema_tables} BYPRODUCTS ${schema_out}/tables.hpp
   COMMAND ${CMAKE_COMMAND} -E touch ${schema_tables}
   DEPENDS generate.py model.py ${schema_texts} VERBATIM)
 troupe_module(config_schema SOURCES schema.cpp stored.cpp walk.cpp bounds.cpp formats.cpp structural.cpp definition.cpp
-  published.cpp ${schema_tables} USES config_base config_api
+  name_forms.cpp published.cpp sharing.cpp ${schema_tables} USES config_base config_api
   LINKS nlohmann_json::nlohmann_json re2 zstd
   ALONE definition.cpp structural.cpp formats.cpp)

@@ -1,6 +1,7 @@
 #include "config/schema/definition.hpp"
 
 #include "config/schema/conversion.hpp"
+#include "config/schema/sharing.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -8,6 +9,7 @@
 #include <charconv>
 #include <deque>
 #include <map>
+#include <mutex>
 #include <tuple>
 
 namespace troupe::schema {
@@ -80,9 +82,11 @@ version_parts parts_of(std::string_view name) {
 /// What every custom_kind is: they are made here alone.
 struct defined_kind : custom_kind {
   const conversion* converted = nullptr;
+  std::weak_ptr<const schema::definition> owner;
 };
 struct whole_definition : definition {
   std::deque<defined_kind> kinds;
+  std::vector<type_ptr> roots;
   conversion converted;
 };
 
@@ -139,19 +143,30 @@ private:
     r.namespaced = text(spec_, "scope") == "Namespaced";
     r.verbs = all_verbs;
     auto name = type_name(r.group, r.version, r.kind);
-    r.of = type_of_root(out_.texts, part(part(v, "schema"), "openAPIV3Schema"), meta_, name);
+    out_.roots.push_back(shared_root(part(part(v, "schema"), "openAPIV3Schema"), meta_, name));
+    r.of = out_.roots.back().get();
     r.columns = columns_of(v);
     r.subresources = subresources_of(r, part(v, "subresources"));
     r.status_separate = r.find("status") != nullptr;
     if (flag(v, "deprecated")) {
       auto said = text(v, "deprecationWarning");
-      r.warning =
-        keep(said.empty() ? r.api_version() + " " + std::string{r.kind} + " is deprecated" : said);
+      r.warning = keep(said.empty() ? deprecation_of(r) : said);
     }
     r.custom = &custom_of(r, v);
     if (flag(v, "served"))
       make_list(r, name);
     return r;
+  }
+
+  /// Names the best later version that is served and not deprecated, if there is one.
+  std::string deprecation_of(const resource& r) const {
+    std::string best{r.version};
+    for (const auto& v : part(spec_, "versions"))
+      if (flag(v, "served") && !flag(v, "deprecated") && better_version(text(v, "name"), best))
+        best = text(v, "name");
+    auto kind = " " + std::string{r.kind};
+    return r.api_version() + kind + " is deprecated"
+           + (best == r.version ? "" : "; use " + std::string{r.group} + "/" + best + kind);
   }
 
   std::span<const column> columns_of(const json& v) {
@@ -246,10 +261,8 @@ class layered_catalog final : public catalog {
 public:
   layered_catalog(catalog_ptr base, std::vector<definition_ptr> all)
       : base_(std::move(base)), held_(std::move(all)) {
-    std::vector<const resource*> more;
     for (const auto& d : held_) {
       for (const auto* r : d->served) {
-        more.push_back(r);
         by_plural_.emplace(names{r->group, r->version, r->plural}, r);
         by_kind_.emplace(names{r->group, r->version, r->kind}, r);
         types_.emplace(r->of->name, r->of);
@@ -259,20 +272,6 @@ public:
         types_.emplace(r->of->name, r->of);
       }
     }
-    std::sort(more.begin(), more.end(), [](const resource* a, const resource* b) {
-      if (a->group != b->group)
-        return a->group < b->group;
-      if (a->version != b->version)
-        return better_version(a->version, b->version);
-      return a->plural < b->plural;
-    });
-    listed_.assign(base_->resources().begin(), base_->resources().end());
-    listed_.insert(listed_.end(), more.begin(), more.end());
-    defined_.assign(base_->definitions().begin(), base_->definitions().end());
-    for (const auto& [name, t] : types_)
-      defined_.push_back(t);
-    std::sort(defined_.begin(), defined_.end(),
-              [](const type* a, const type* b) { return a->name < b->name; });
   }
 
   const resource* find(std::string_view group, std::string_view version,
@@ -295,17 +294,46 @@ public:
     auto at = types_.find(name);
     return at == types_.end() ? nullptr : at->second;
   }
-  std::span<const resource* const> resources() const override { return listed_; }
-  std::span<const type* const> definitions() const override { return defined_; }
+  std::span<const resource* const> resources() const override {
+    std::call_once(listing_, [this] { list_all(); });
+    return listed_;
+  }
+  std::span<const type* const> definitions() const override {
+    std::call_once(listing_, [this] { list_all(); });
+    return defined_;
+  }
+  const catalog_ptr& base() const { return base_; }
 
 private:
+  /// Most catalogs are never asked for it.
+  void list_all() const {
+    std::vector<const resource*> more;
+    for (const auto& d : held_)
+      more.insert(more.end(), d->served.begin(), d->served.end());
+    std::sort(more.begin(), more.end(), [](const resource* a, const resource* b) {
+      if (a->group != b->group)
+        return a->group < b->group;
+      if (a->version != b->version)
+        return better_version(a->version, b->version);
+      return a->plural < b->plural;
+    });
+    listed_.assign(base_->resources().begin(), base_->resources().end());
+    listed_.insert(listed_.end(), more.begin(), more.end());
+    defined_.assign(base_->definitions().begin(), base_->definitions().end());
+    for (const auto& [name, t] : types_)
+      defined_.push_back(t);
+    std::sort(defined_.begin(), defined_.end(),
+              [](const type* a, const type* b) { return a->name < b->name; });
+  }
+
   catalog_ptr base_;
   std::vector<definition_ptr> held_;
   std::map<names, const resource*> by_plural_;
   std::map<names, const resource*> by_kind_;
   std::map<std::string_view, const type*> types_;
-  std::vector<const resource*> listed_;
-  std::vector<const type*> defined_;
+  mutable std::once_flag listing_;
+  mutable std::vector<const resource*> listed_;
+  mutable std::vector<const type*> defined_;
 };
 
 } // namespace
@@ -320,6 +348,8 @@ bool is_established(const json& crd) {
 definition_ptr compile(const json& crd, const catalog& base) {
   auto out = std::make_shared<whole_definition>();
   maker{crd, base, *out}.make();
+  for (auto& kind : out->kinds)
+    kind.owner = out;
   return out;
 }
 
@@ -336,6 +366,14 @@ std::string review_version_of(const json& offered) {
 
 catalog_ptr with_definitions(catalog_ptr base, std::vector<definition_ptr> all) {
   return std::make_shared<const layered_catalog>(std::move(base), std::move(all));
+}
+
+catalog_ptr catalog_for(const resource& of, const catalog_ptr& all) {
+  const auto* layered = dynamic_cast<const layered_catalog*>(all.get());
+  if (!layered)
+    return all;
+  const auto* kind = static_cast<const defined_kind*>(of.custom);
+  return kind ? with_definitions(layered->base(), {kind->owner.lock()}) : layered->base();
 }
 
 bool better_version(std::string_view a, std::string_view b) {

@@ -24,7 +24,6 @@ bool is_address(int family, text s) {
 }
 bool is_ipv4(text s) { return is_address(AF_INET, s); }
 bool is_ipv6(text s) { return is_address(AF_INET6, s); }
-bool is_ip(text s) { return is_ipv4(s) || is_ipv6(s); }
 
 bool is_cidr(text s) {
   auto slash = s.find('/');
@@ -104,7 +103,7 @@ bool is_long_name(text s) {
   return s.size() <= 253 && matches(s, form);
 }
 
-constexpr std::array<std::pair<text, test>, 23> table{{
+constexpr std::array<std::pair<text, test>, 21> table{{
   {"bsonobjectid", is_object_id},
   {"byte", is_base64},
   {"cidr", is_cidr},
@@ -115,14 +114,12 @@ constexpr std::array<std::pair<text, test>, 23> table{{
   {"email", is_email},
   {"hexcolor", is_hex_color},
   {"hostname", is_hostname},
-  {"ip", is_ip},
   {"ipv4", is_ipv4},
   {"ipv6", is_ipv6},
   {"k8s-long-name", is_long_name},
   {"k8s-short-name", is_short_name},
   {"mac", is_mac},
   {"uri", is_uri},
-  {"url", is_uri},
   {"uuid", is_uuid},
   {"uuid3", is_uuid3},
   {"uuid4", is_uuid4},

@@ -1,7 +1,9 @@
 #include "config/schema/structural.hpp"
 
+#include "config/schema/pattern.hpp"
 #include "config/schema/published.hpp"
 #include "config/schema/rule_list.hpp"
+#include "config/schema/sharing.hpp"
 
 #include <algorithm>
 #include <re2/re2.h>
@@ -73,7 +75,7 @@ void read_scalars(const json& schema, bounds& to) {
   to.format = text(schema, "format");
   to.pattern = text(schema, "pattern");
   if (!to.pattern.empty()) {
-    auto compiled = std::make_shared<const re2::RE2>(to.pattern, re2::RE2::Quiet);
+    auto compiled = std::make_shared<const re2::RE2>(re2_form(to.pattern), re2::RE2::Quiet);
     if (compiled->ok())
       to.matches = std::move(compiled);
   }
@@ -119,9 +121,28 @@ std::shared_ptr<const rule_list> rules_of(const json& schema, const type& of) {
   return below || !out->written.empty() ? out : nullptr;
 }
 
-class compiler {
+/// One type for all parts that differ in their descriptions only: generated schemas repeat much.
+class part_finder {
 public:
-  compiler(arena& in, const type& meta) : in_(in), meta_(meta) {}
+  /// `in` null: they are shared with other schemas too.
+  part_finder(arena* in, const type& of_metadata) : meta(of_metadata), in_(in) {}
+
+  type_ptr find(const json& schema);
+
+  const type& meta;
+
+private:
+  std::string content_of(const json& schema);
+
+  arena* in_;
+  std::unordered_map<const json*, type_ptr> by_place_;
+  std::unordered_map<std::string, type_ptr> by_content_;
+};
+
+/// Makes one type in an arena or a type_home.
+template <class Home> class compiler {
+public:
+  compiler(Home& in, part_finder& parts) : in_(in), parts_(parts) {}
 
   type& compile(const json& schema, bool root = false) {
     auto& out = in_.make_type();
@@ -165,37 +186,19 @@ public:
     std::erase_if(all, [](const field& f) {
       return f.name == "apiVersion" || f.name == "kind" || f.name == "metadata";
     });
-    auto& words = in_.make_type();
-    words.what = shape::string;
-    words.literal = true;
+    static const type words{.what = shape::string, .literal = true};
     all.push_back(member("apiVersion", &words));
     all.push_back(member("kind", &words));
-    all.push_back(member("metadata", &meta_));
+    all.push_back(member("metadata", &parts_.meta));
     object.fields = in_.keep(std::move(all));
   }
 
 private:
-  /// One type for all parts that differ in their descriptions only: generated schemas repeat much.
   const type* shared(const json& schema) {
-    auto& known = by_place_[&schema];
-    if (known)
-      return known;
-    auto number_of = [&](const json& inner) {
-      return std::to_string(reinterpret_cast<std::uintptr_t>(shared(inner))) + ",";
-    };
-    std::string content;
-    for (const auto& [key, said] : schema.items())
-      if (key == "properties")
-        for (const auto& [name, one] : said.items())
-          content += std::to_string(name.size()) + ":" + name + number_of(one);
-      else if (key == "items" || key == "additionalProperties")
-        content += key + number_of(said);
-      else if (key != "description")
-        content += key + said.dump() + ",";
-    auto& same = by_content_[content + (schema.contains("properties") ? "{}" : "")];
-    if (!same)
-      same = &compile(schema);
-    return known = same;
+    if constexpr (std::is_same_v<Home, type_home>)
+      return in_.keep(parts_.find(schema));
+    else
+      return parts_.find(schema).get();
   }
 
   static field member(std::string_view name, const type* of) {
@@ -238,11 +241,40 @@ private:
       out.list_keys = in_.keep(texts(part(schema, "x-kubernetes-list-map-keys")));
   }
 
-  arena& in_;
-  const type& meta_;
-  std::unordered_map<const json*, const type*> by_place_;
-  std::unordered_map<std::string, const type*> by_content_;
+  Home& in_;
+  part_finder& parts_;
 };
+
+std::string part_finder::content_of(const json& schema) {
+  auto address_of = [](const void* of) {
+    return std::string(reinterpret_cast<const char*>(&of), sizeof of);
+  };
+  auto out = address_of(&meta);
+  for (const auto& [key, said] : schema.items())
+    if (key == "properties")
+      for (const auto& [name, one] : said.items())
+        out += std::to_string(name.size()) + ":" + name + address_of(find(one).get());
+    else if (key == "items" || key == "additionalProperties")
+      out += key + address_of(find(said).get());
+    else if (key != "description")
+      out += key + said.dump() + ",";
+  return out + (schema.contains("properties") ? "{}" : "");
+}
+
+type_ptr part_finder::find(const json& schema) {
+  auto& known = by_place_[&schema];
+  if (known)
+    return known;
+  auto content = content_of(schema);
+  if (!in_)
+    return known = shared_type(content, [&](type_home& in) {
+             compiler{in, *this}.compile(schema);
+           });
+  auto& same = by_content_[content];
+  if (!same) // the arena owns it
+    same = {type_ptr{}, &compiler{*in_, *this}.compile(schema)};
+  return known = same;
+}
 
 /// The schema as clients read it: with what every object has.
 json published(const json& schema) {
@@ -257,6 +289,21 @@ json published(const json& schema) {
   }
   all.erase("metadata"); // a reference, which the documents make in their own dialect
   return out;
+}
+
+template <class Home>
+const type* make_root(Home& in, part_finder parts, const json& schema, std::string_view name) {
+  compiler c{in, parts};
+  auto& out = c.compile(schema, true);
+  if (out.what != shape::object) { // nothing is said of its members
+    out.what = shape::object;
+    out.untyped = false;
+  }
+  c.complete(out);
+  out.name = in.keep(std::string{name});
+  if (!name.empty())
+    out.published = in.keep(packed_schema(published(schema).dump()));
+  return &out;
 }
 
 } // namespace
@@ -280,20 +327,16 @@ std::span<const subresource> arena::keep(std::vector<subresource> all) {
 }
 
 const type* type_of_root(arena& in, const json& schema, const type& meta, std::string_view name) {
-  compiler c{in, meta};
-  auto& out = c.compile(schema, true);
-  if (out.what != shape::object) { // nothing is said of its members
-    out.what = shape::object;
-    out.untyped = false;
-  }
-  c.complete(out);
-  out.name = in.keep(std::string{name});
-  out.published = in.keep(packed_schema(published(schema).dump()));
-  return &out;
+  return make_root(in, {&in, meta}, schema, name);
+}
+
+type_ptr shared_root(const json& schema, const type& meta, std::string_view name) {
+  auto in = std::make_shared<type_home>();
+  return {in, make_root(*in, {nullptr, meta}, schema, name)};
 }
 
 const type* type_of_part(arena& in, const json& schema, const type& meta) {
-  return &compiler{in, meta}.compile(schema);
+  return part_finder{&in, meta}.find(schema).get();
 }
 
 } // namespace troupe::schema

@@ -6,7 +6,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include <deque>
+#include <list>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,14 +26,14 @@ public:
   resource& make_resource() { return resources_.emplace_back(); }
 
 private:
-  std::deque<std::string> texts_;
-  std::deque<std::vector<std::string_view>> lists_;
-  std::deque<std::vector<field>> fields_;
-  std::deque<std::vector<column>> columns_;
-  std::deque<std::vector<subresource>> subresources_;
-  std::deque<type> types_;
-  std::deque<bounds> bounds_;
-  std::deque<resource> resources_;
+  std::list<std::string> texts_;
+  std::list<std::vector<std::string_view>> lists_;
+  std::list<std::vector<field>> fields_;
+  std::list<std::vector<column>> columns_;
+  std::list<std::vector<subresource>> subresources_;
+  std::list<type> types_;
+  std::list<bounds> bounds_;
+  std::list<resource> resources_;
 };
 
 /// The type of a whole object whose openAPIV3Schema is `schema` (a JSONSchemaProps, structural;

@@ -40,6 +40,9 @@ void run_cel_programs(std::string_view bytes) {
     cel::evaluation run;
     auto got = made->evaluate(given, run);
     expect(run.cost() <= cel::cost_of_one_call || got.failed(), "what costs too much fails");
+    cel::evaluation rehearsed;
+    expect(made->least_cost(rehearsed) <= run.cost() || got.failed(),
+           "no value costs less than the least");
     if (got.is(cel::kind::string) || got.failed())
       expect(cel::is_utf8(got.text()), "strings and errors are UTF-8");
     if (!got.failed())

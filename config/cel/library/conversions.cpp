@@ -80,6 +80,8 @@ std::string real_text(double number) {
 value read_real(std::string_view text) {
   double out = 0;
   auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), out);
+  if (std::isnan(out) && text.size() != 3) // the C library also knows -nan and nan(1)
+    error = std::errc::invalid_argument;
   if (error == std::errc::result_out_of_range) { // what is too small is zero
     out = std::strtod(std::string{text}.c_str(), nullptr);
     error = std::isinf(out) ? error : std::errc{};
@@ -120,10 +122,12 @@ void add_conversions(function_table& to) {
   to.add("string", "# -> string; bool int uint double Timestamp Duration", printed, price::one,
          growth::printed);
   to.add("string", "bytes -> string", bytes_as_text, price::read_first, growth::same);
-  to.add("bytes", "# -> bytes; string bytes", text_as_bytes, price::read_first, growth::same);
+  to.add("bytes", "string -> bytes", text_as_bytes, price::read_first, growth::same);
+  to.add("bytes", "bytes -> bytes", first_argument, price::one, growth::same);
   to.add("dyn", "T -> dyn", first_argument, price::one, growth::same);
-  to.add("type", "T -> type",
-         [](arguments a, evaluation&) { return of_text(name_of(a[0].what), kind::type); });
+  to.add("type", "T -> type", [](arguments a, evaluation&) {
+    return of_text(name_of(a[0].has_keys() ? kind::map : a[0].what), kind::type);
+  });
   to.add("base64.encode", "bytes -> string", encoded, price::read_first);
   to.add("base64.decode", "string -> bytes", decoded, price::read_first, growth::same);
 }

@@ -17,6 +17,7 @@ using operation = value (*)(arguments, evaluation&);
 /// How a call's cost follows from its first and second argument (cost.cpp).
 enum class price : std::uint8_t {
   one,
+  own, // it charges for itself
   read_first,
   read_second,
   read_twice,
@@ -34,7 +35,17 @@ enum class price : std::uint8_t {
 };
 
 /// How the size of its result does.
-enum class growth : std::uint8_t { by_type, printed, same, sum, counted, replaced, pieces, joined };
+enum class growth : std::uint8_t {
+  by_type,
+  printed,
+  same,
+  sum,
+  counted,
+  sliced,
+  replaced,
+  pieces,
+  joined
+};
 
 struct overload {
   bool on_receiver = false;
@@ -46,7 +57,8 @@ struct overload {
 
   bool accepts(arguments given) const {
     for (std::size_t i = 0; i < given.size(); ++i)
-      if (takes[i].what != given[i].what && takes[i].what < kind::dyn)
+      if (takes[i].what != (given[i].has_keys() ? kind::map : given[i].what)
+          && takes[i].what < kind::dyn)
         return false;
     return true;
   }

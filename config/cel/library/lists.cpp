@@ -79,7 +79,7 @@ value sliced(arguments a, evaluation& run) {
 void flatten_into(std::vector<value>& out, const value& list, std::int64_t levels,
                   evaluation& run) {
   const evaluation::descent deeper{run};
-  run.charge(list.size);
+  run.expect((out.size() + list.size) * sizeof(value));
   for (const auto& one : elements(list, run))
     if (one.is(kind::list) && levels > 0)
       flatten_into(out, one, levels - 1, run);
@@ -181,7 +181,7 @@ void add_lists(function_table& to) {
   to.add(".sum", "list(Duration) -> Duration", summed<kind::duration>, price::read_each);
   to.add(".indexOf", "list(T) T -> int", index_in_list<false>, price::read_each);
   to.add(".lastIndexOf", "list(T) T -> int", index_in_list<true>, price::read_each);
-  to.add(".slice", "list(T) int int -> list(T)", sliced, price::one, growth::same);
+  to.add(".slice", "list(T) int int -> list(T)", sliced, price::one, growth::sliced);
   to.add(".flatten", "list(list(T)) -> list(T)", flattened, price::each_of_first, growth::same);
   to.add(".flatten", "list(dyn) int -> list(dyn)", flattened, price::each_of_first, growth::same);
   to.add(".distinct", "list(T) -> list(T)", distinct, price::each_own_pair, growth::same);

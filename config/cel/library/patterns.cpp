@@ -2,6 +2,8 @@
 #include "config/cel/library/shared.hpp"
 #include "config/cel/utf8.hpp"
 #include "config/schema/bounds.hpp"
+#include "config/schema/name_forms.hpp"
+#include "config/schema/pattern.hpp"
 
 #include <array>
 #include <re2/re2.h>
@@ -18,7 +20,7 @@ template <pattern_use Use> value with_pattern(arguments a, evaluation& run) {
   const auto* pattern = static_cast<const re2::RE2*>(a[1].beside);
   if (!pattern) {
     constexpr std::uint64_t steps_to_give_up = 1'000'000;
-    pattern = &fresh.emplace(piece_of(a[1].text()), re2::RE2::Quiet);
+    pattern = &fresh.emplace(schema::re2_form(a[1].text()), re2::RE2::Quiet);
     run.work(pattern->ok() ? 100 + 10 * std::uint64_t(pattern->ProgramSize()) : steps_to_give_up);
   }
   if (!pattern->ok())
@@ -58,52 +60,55 @@ value all_matches(const re2::RE2& pattern, arguments a, evaluation& run) {
   return run.list(matches_in(a[0].text(), pattern, most, run));
 }
 
-bool is_label(std::string_view text) { return schema::has_format("k8s-short-name", text); }
-bool is_subdomain(std::string_view text) { return schema::has_format("k8s-long-name", text); }
-bool is_1035_label(std::string_view text) { return is_label(text) && !is_digit(text[0]); }
-bool is_label_value(std::string_view text) {
-  static const re2::RE2 form{"([[:alnum:]]([-_.[:alnum:]]{0,61}[[:alnum:]])?)?"};
-  return re2::RE2::FullMatch(piece_of(text), form);
+using name_check = std::string (*)(std::string_view);
+
+template <name_check Check> std::string name_fault(const value& v, evaluation&) {
+  return Check(v.text());
 }
-bool is_qualified(std::string_view text) {
-  return (text.find('/') == text.npos || is_subdomain(cut(text, '/'))) && !text.empty()
-         && is_label_value(text);
+/// The start of a generated name may end with a dash. Kubernetes hides the letter before it too.
+template <name_check Check> std::string prefix_fault(const value& v, evaluation&) {
+  auto text = v.text();
+  return v.size > 1 && text.ends_with('-') ? Check(std::string{text.substr(0, v.size - 2)} + 'a')
+                                           : Check(text);
 }
-/// The start of a generated name may end with a dash.
-template <bool (*Whole)(std::string_view)> bool is_start_of(std::string_view text) {
-  return text.size() > 1 && text.ends_with('-')
-           ? Whole(std::string{text.substr(0, text.size() - 1)} + 'a')
-           : Whole(text);
+std::string uri_fault(const value& v, evaluation& run) {
+  return is_url(v, run) ? "" : "parse " + quoted_text(v.text()) + ": invalid URI for request";
+}
+std::string uuid_fault(const value& v, evaluation&) {
+  return schema::has_format("uuid", v.text()) ? "" : "does not match the UUID format";
+}
+std::string byte_fault(const value& v, evaluation&) {
+  return v.size > 0 && schema::has_format("byte", v.text()) ? "" : "invalid base64";
+}
+std::string date_fault(const value& v, evaluation&) {
+  return schema::has_format("date", v.text()) ? "" : "invalid date";
+}
+std::string datetime_fault(const value& v, evaluation&) {
+  std::string text{v.text()};
+  std::ranges::replace(text, 't', 'T');
+  std::ranges::replace(text, 'z', 'Z');
+  return schema::has_format("datetime", text) ? "" : "invalid datetime";
 }
 
 struct named_format {
   std::string_view name;
-  bool (*holds)(std::string_view); // null: it is a schema's format of that name
-  std::string_view demand;
+  std::string (*fault)(const value&, evaluation&); // empty: there is none
 };
 
-constexpr auto label_demand = "must be a lowercase RFC 1123 label: at most 63 of a-z, 0-9 and '-', "
-                              "with no '-' at either end";
-constexpr auto subdomain_demand = "must be a lowercase RFC 1123 subdomain: labels of a-z, 0-9 and "
-                                  "'-', joined by '.', at most 253 characters";
-constexpr auto label_1035_demand = "must be a DNS-1035 label: at most 63 of a-z, 0-9 and '-', with "
-                                   "a letter first and no '-' last";
-
 constexpr auto named_formats = std::to_array<named_format>({
-  {"dns1123Label", is_label, label_demand},
-  {"dns1123Subdomain", is_subdomain, subdomain_demand},
-  {"dns1035Label", is_1035_label, label_1035_demand},
-  {"dns1123LabelPrefix", is_start_of<is_label>, label_demand},
-  {"dns1123SubdomainPrefix", is_start_of<is_subdomain>, subdomain_demand},
-  {"dns1035LabelPrefix", is_start_of<is_1035_label>, label_1035_demand},
-  {"qualifiedName", is_qualified, "must be a qualified name, such as 'example.com/My-name'"},
-  {"labelValue", is_label_value,
-   "must be at most 63 letters, digits, '-', '_' and '.', with a letter or digit at both ends"},
-  {"uri", nullptr, "invalid URI"},
-  {"uuid", nullptr, "does not match the UUID format"},
-  {"byte", nullptr, "invalid base64"},
-  {"date", nullptr, "invalid date"},
-  {"datetime", nullptr, "invalid datetime"},
+  {"dns1123Label", name_fault<schema::dns_label>},
+  {"dns1123Subdomain", name_fault<schema::dns_subdomain>},
+  {"dns1035Label", name_fault<schema::dns_1035_label>},
+  {"dns1123LabelPrefix", prefix_fault<schema::dns_label>},
+  {"dns1123SubdomainPrefix", prefix_fault<schema::dns_subdomain>},
+  {"dns1035LabelPrefix", prefix_fault<schema::dns_1035_label>},
+  {"qualifiedName", name_fault<schema::qualified_name>},
+  {"labelValue", name_fault<schema::label_value>},
+  {"uri", uri_fault},
+  {"uuid", uuid_fault},
+  {"byte", byte_fault},
+  {"date", date_fault},
+  {"datetime", datetime_fault},
 });
 
 value format_by_name(arguments a, evaluation& run) {
@@ -112,10 +117,8 @@ value format_by_name(arguments a, evaluation& run) {
 }
 
 value faults_by_format(arguments a, evaluation& run) {
-  const auto& format = a[0].as<named_format>();
-  if (format.holds ? format.holds(a[1].text()) : schema::has_format(format.name, a[1].text()))
-    return none();
-  return run.some(run.list(std::array{of_text(format.demand)}));
+  auto fault = a[0].as<named_format>().fault(a[1], run);
+  return fault.empty() ? none() : run.some(run.list(std::array{run.text(fault)}));
 }
 
 template <std::size_t Row = 0> void add_named_formats(function_table& to) {

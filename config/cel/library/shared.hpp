@@ -41,6 +41,8 @@ value read_timestamp(std::string_view text);
 /// As a schema's format has it: "1h30m", and also "2d", "1 week".
 value read_lenient_duration(std::string_view text);
 
+bool is_url(const value& text, evaluation& run);
+
 /// What string() makes of it; the name of its type if it has no such form.
 std::string plain_text(const value& v);
 std::string time_text(const value& timestamp_or_duration);

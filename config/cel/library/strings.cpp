@@ -49,8 +49,14 @@ value character_at(arguments a, evaluation& run) {
 template <bool Last> value index_in_text(arguments a, evaluation& run) {
   auto text = a[0].text();
   auto from = a.size() == 3 ? offset_of_character(text, a[2].integer) : Last ? text.size() : 0;
+  if (a.size() == 3 && run.as_kubernetes()) {
+    if (a[1].size == 0)
+      return a[2];
+    if (a[2].integer >= 0 && from >= text.size())
+      return of_integer(-1);
+  }
   if (from == nowhere)
-    return a[2].integer > 0 && run.as_kubernetes() ? of_integer(-1) : out_of_range(a[2], run);
+    return out_of_range(a[2], run);
   run.work(Last ? text.size() * a[1].size / 1024 : 0);
   auto at = Last ? text.rfind(a[1].text(), from) : find_text(text, a[1].text(), from);
   return at == nowhere ? of_integer(-1) : of_size(count_characters(text.substr(0, at)));
@@ -174,12 +180,12 @@ void add_strings(function_table& to) {
       to.add(name, form, size_of);
   to.add("_+_", "# # -> #; string bytes", concatenated, price::read_both, growth::sum);
   to.add(".contains", "string string -> bool", contains_text, price::search);
-  to.add(".startsWith", "string string -> bool", starts, price::read_second);
-  to.add(".endsWith", "string string -> bool", ends, price::read_second);
+  to.add(".startsWith", "string string -> bool", starts, price::read_shorter);
+  to.add(".endsWith", "string string -> bool", ends, price::read_shorter);
   to.add(".charAt", "string int -> string", character_at, price::one, growth::printed);
   for (const auto* form : {"string string -> int", "string string int -> int"}) {
-    to.add(".indexOf", form, index_in_text<false>, price::read_first);
-    to.add(".lastIndexOf", form, index_in_text<true>, price::read_first);
+    to.add(".indexOf", form, index_in_text<false>, price::read_each);
+    to.add(".lastIndexOf", form, index_in_text<true>, price::read_each);
   }
   for (const auto* form : {"# # # -> #; string", "# # # int -> #; string"})
     to.add(".replace", form, replaced, price::read_twice, growth::replaced);
@@ -188,7 +194,7 @@ void add_strings(function_table& to) {
   for (const auto* form : {"string int -> string", "string int int -> string"})
     to.add(".substring", form, substring, price::read_first, growth::same);
   for (const auto* form : {"list(string) -> string", "list(string) string -> string"})
-    to.add(".join", form, joined, price::one, growth::joined);
+    to.add(".join", form, joined, price::own, growth::joined);
   auto changes = [&](std::string_view name, operation perform) {
     to.add(name, "string -> string", perform, price::read_first, growth::same);
   };

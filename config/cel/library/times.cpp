@@ -17,13 +17,14 @@ absl::Duration span_of(const value& v) {
 }
 absl::Time time_of(const value& v) { return absl::UnixEpoch() + span_of(v); }
 
-value of_time(absl::Time t) {
+value of_time(absl::Time t, int zone = 0) {
   constexpr std::int64_t first_second = -62'135'596'800;
   constexpr std::int64_t last_second = 253'402'300'799;
   auto out = of_integer(absl::ToUnixSeconds(t), kind::timestamp);
   if (out.integer < first_second || out.integer > last_second)
     return of_error("timestamp overflow");
   out.size = static_cast<std::uint32_t>(absl::ToInt64Nanoseconds(t - time_of(out)));
+  out.zone = static_cast<std::int16_t>(zone);
   return out;
 }
 
@@ -45,11 +46,12 @@ value read_duration(std::string_view given) {
 
 /// A time as the clocks of a zone show it: "+05:30", or a name of the machine's zone tables.
 std::optional<absl::CivilSecond> on_clocks_of(const std::string& zone, absl::Time t) {
-  static const re2::RE2 offset{R"([-+]?([01]?\d|2[0-3]):([0-5]\d))"};
+  static const re2::RE2 offset{R"([-+]?([01]?\d|2[0-3]):([0-5]?\d))"};
   auto found = absl::UTCTimeZone();
   if (int hours = 0, minutes = 0; re2::RE2::FullMatch(zone, offset, &hours, &minutes))
     t += absl::Minutes(60 * hours + minutes) * (zone[0] == '-' ? -1 : 1);
-  else if (!zone.empty() && !(batch::check_zone(zone) && absl::LoadTimeZone(zone, &found)))
+  else if (!zone.empty() && zone != "Local"
+           && !(batch::check_zone(zone) && absl::LoadTimeZone(zone, &found)))
     return std::nullopt;
   return absl::ToCivilSecond(t, found);
 }
@@ -94,9 +96,13 @@ value read_timestamp(std::string_view given) {
   static const re2::RE2 form{R"(\d{4}-\d\d-\d\dT\d\d:\d\d:[0-5]\d(\.\d+)?(Z|[-+]\d\d:\d\d))"};
   const std::string text{given};
   absl::Time out;
-  return re2::RE2::FullMatch(text, form) && absl::ParseTime(absl::RFC3339_full, text, &out, nullptr)
-           ? of_time(out)
-           : of_error("type conversion error from 'string' to 'google.protobuf.Timestamp'");
+  if (!re2::RE2::FullMatch(text, form) || !absl::ParseTime(absl::RFC3339_full, text, &out, nullptr))
+    return of_error("type conversion error from 'string' to 'google.protobuf.Timestamp'");
+  if (text.ends_with('Z'))
+    return of_time(out);
+  auto zone = text.substr(text.size() - 6); // +01:30
+  auto minutes = 60 * std::stoi(zone.substr(1)) + std::stoi(zone.substr(4));
+  return of_time(out, zone[0] == '-' ? -minutes : minutes);
 }
 
 value read_lenient_duration(std::string_view text) {
@@ -131,7 +137,8 @@ value read_lenient_duration(std::string_view text) {
 
 std::string time_text(const value& v) {
   if (v.is(kind::timestamp))
-    return absl::FormatTime("%E4Y-%m-%dT%H:%M:%E*SZ", time_of(v), absl::UTCTimeZone());
+    return absl::FormatTime(v.zone == 0 ? "%E4Y-%m-%dT%H:%M:%E*SZ" : "%E4Y-%m-%dT%H:%M:%E*S%Ez",
+                            time_of(v), absl::FixedTimeZone(60 * v.zone));
   auto fraction = std::to_string(nanos_a_second + std::abs(v.integer % nanos_a_second));
   fraction[0] = '.';
   fraction.erase(fraction.find_last_not_of(".0") + 1);
@@ -148,10 +155,12 @@ void add_times(function_table& to) {
   to.add("duration", "# -> Duration; Duration int",
          [](arguments a, evaluation&) { return of_integer(a[0].integer, kind::duration); });
   for (const auto* form : {"Timestamp Duration -> Timestamp", "Duration Timestamp -> Timestamp"})
-    to.add("_+_", form,
-           [](arguments a, evaluation&) { return of_time(time_of(a[0]) + span_of(a[1])); });
-  to.add("_-_", "Timestamp Duration -> Timestamp",
-         [](arguments a, evaluation&) { return of_time(time_of(a[0]) - span_of(a[1])); });
+    to.add("_+_", form, [](arguments a, evaluation&) {
+      return of_time(time_of(a[0]) + span_of(a[1]), a[0].zone + a[1].zone);
+    });
+  to.add("_-_", "Timestamp Duration -> Timestamp", [](arguments a, evaluation&) {
+    return of_time(time_of(a[0]) - span_of(a[1]), a[0].zone);
+  });
   to.add("_-_", "Timestamp Timestamp -> Duration",
          [](arguments a, evaluation&) { return of_span(time_of(a[0]) - time_of(a[1])); });
   add_calendar(to);

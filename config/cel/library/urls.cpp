@@ -30,10 +30,14 @@ std::optional<std::string> percent_decoded(std::string_view text) {
   return out.append(text);
 }
 
-std::string percent_encoded(std::string_view path) {
-  constexpr std::string_view plain = "-_.~$&+,/:;=@!'()*[]%";
+/// As it is written, unless that lacks an escape: then all of it is escaped anew.
+std::string percent_encoded(const std::string& path) {
+  static const re2::RE2 fine{R"([-\w.~$&+,/:;=@!'()*\[\]%]*)"};
+  if (re2::RE2::FullMatch(path, fine))
+    return path;
+  constexpr std::string_view plain = "-_.~$&+,/:;=@";
   std::string out;
-  for (const auto& c : path)
+  for (const auto& c : percent_decoded(path).value_or(""))
     if (std::isalnum(static_cast<unsigned char>(c)) != 0 || plain.find(c) != plain.npos)
       out += c;
     else
@@ -41,11 +45,23 @@ std::string percent_encoded(std::string_view path) {
   return out;
 }
 
+/// False: `server` is no [USER@]HOST[:PORT].
+bool read_server(const std::string& server, url_parts& out) {
+  static const re2::RE2 form{R"((?:(?:[-\w.:~!$&'()*+,;=@]|%[[:xdigit:]]{2})*@)?)"
+                             R"(((\[[[:xdigit:]]*:[[:xdigit:]:.]+(?:%25[-\w.]+)?\])"
+                             R"(|(?:[^ :@%\[\]\\^`{|}]|%[89a-fA-F][[:xdigit:]])*)(?::(\d*))?))"};
+  if (!re2::RE2::FullMatch(server, form, &out.host, &out.hostname, &out.port))
+    return false;
+  if (out.hostname.starts_with('['))
+    out.hostname = out.hostname.substr(1, out.hostname.size() - 2);
+  for (auto* name : {&out.host, &out.hostname})
+    *name = percent_decoded(*name).value_or("");
+  return is_utf8(out.host);
+}
+
 url_parts parts_of_url(const value& v, evaluation& run) {
   static const re2::RE2 whole{
     R"((?:([a-zA-Z][-+.a-zA-Z0-9]*):)?(?://([^/?#]*))?([^?#]*)(?:\?([^#]*))?(?:#.*)?)"};
-  static const re2::RE2 authority{
-    R"((?:[-\w.:~!$&'()*+,;=%@]*@)?((\[[\w:.%]+\]|[^ :@%\[\]\\^`{|}]*)(?::(\d*))?))"};
   static const re2::RE2 control{"[[:cntrl:]]"};
   run.work(50 + 4 * std::uint64_t{v.size});
   const std::string text{v.text()};
@@ -53,19 +69,22 @@ url_parts parts_of_url(const value& v, evaluation& run) {
   std::string server;
   out.valid = !re2::RE2::PartialMatch(text, control)
               && re2::RE2::FullMatch(text, whole, &out.scheme, &server, &out.path, &out.query)
-              && re2::RE2::FullMatch(server, authority, &out.host, &out.hostname, &out.port)
-              && (!out.scheme.empty() || text.starts_with('/')) && percent_decoded(out.path);
+              && read_server(server, out)
+              && (!out.scheme.empty() || text.starts_with('/') || text == "*");
+  auto opaque = !out.scheme.empty() && text[out.scheme.size() + 1] != '/'; // mailto:me@example.com
+  // Kubernetes judges it as the target of a request, where # begins no fragment
+  auto target = v.text().substr(0, text.find('?'));
+  if (!opaque && (!percent_decoded(target) || (out.path.empty() && target.find('#') != text.npos)))
+    out.valid = false;
   for (auto& c : out.scheme)
     c = static_cast<char>(std::tolower(c));
-  if (out.hostname.starts_with('['))
-    out.hostname = out.hostname.substr(1, out.hostname.size() - 2);
-  out.path = out.path.starts_with('/') ? percent_encoded(out.path) : "";
+  out.path = opaque ? "" : percent_encoded((text.starts_with("///") ? "//" : "") + out.path);
   return out;
 }
 
 value to_url(arguments a, evaluation& run) {
-  if (parts_of_url(a[0], run).valid)
-    return of_text(a[0].text(), kind::url);
+  if (auto parts = parts_of_url(a[0], run); parts.valid)
+    return run.text(parts.scheme.append(a[0].text().substr(parts.scheme.size())), kind::url);
   return run.error("URL parse error during conversion from string: parse "
                    + quoted_text(a[0].text()) + ": invalid URI for request");
 }
@@ -96,6 +115,8 @@ value query_of(arguments a, evaluation& run) {
 }
 
 } // namespace
+
+bool is_url(const value& text, evaluation& run) { return parts_of_url(text, run).valid; }
 
 void add_urls(function_table& to) {
   to.add("url", "string -> URL", to_url, price::read_first, growth::same);

@@ -10,7 +10,7 @@ namespace {
 /// "v1.02" is "1.2.0".
 std::string normalized_version(std::string_view text) {
   text.remove_prefix(text.starts_with('v') ? 1 : 0);
-  auto bare = text.find_first_of("-+") == text.npos;
+  auto bare = text.find_first_of("-+") == text.npos && !text.ends_with('.');
   std::string out;
   for (int i = 0; i < 3; ++i) {
     auto part = text.empty() && bare && i > 0 ? "0" : i < 2 ? cut(text, '.') : text;
@@ -23,7 +23,7 @@ std::string normalized_version(std::string_view text) {
 
 value to_version(arguments a, evaluation& run) {
   static const re2::RE2 form{[] {
-    const std::string number = R"((0|[1-9]\d{0,17}))";
+    const std::string number = R"((0|[1-9]\d{0,17}|[1-8]\d{18}))";
     const std::string word = "(" + number + R"(|\d*[-a-zA-Z][-[:alnum:]]*))";
     return number + "(\\." + number + "){2}(-" + word + "(\\." + word + ")*)?"
            + R"((\+[-[:alnum:]]+(\.[-[:alnum:]]+)*)?)";

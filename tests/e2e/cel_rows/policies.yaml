@@ -80,8 +80,14 @@ authorizer:
 budget:
   policies:
     - validations: [{expression: "lists.range(2000).all(a, lists.range(2000).size() > 0)"}]
+      refused: "spec.validations[0].expression: Forbidden: cost exceeds budget"
+    - matchConditions: [{name: thrice, expression: "['get', 'put', 'post'].exists_one(v, authorizer.path('/').check(v).allowed())"}]
+      validations: [{expression: "true"}]
+      refused: "spec.matchConditions[0].expression: Forbidden: cost exceeds budget"
+    - validations: [{expression: "object.metadata.name == 'b' || lists.range(2000).all(a, lists.range(2000).size() > 0)"}]
   steps:
     - {do: create configmap a, refused: actual cost limit exceeded}
+    - {do: create configmap b, says: created}
 types:
   policies:
     - rule: {apiGroups: [apps], apiVersions: [v1], resources: [deployments]}

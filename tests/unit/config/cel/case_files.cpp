@@ -58,6 +58,8 @@ std::string spelled(const value& v, evaluation& run) {
       inner += spelled(one.key, run) + ":" + spelled(one.mapped, run) + ",";
   else if (v.is(kind::string) || v.failed())
     inner = quoted_text(v.text());
+  else if (v.is(kind::timestamp)) // in whichever zone
+    inner = std::to_string(v.integer) + "s " + std::to_string(v.size) + "ns";
   else if (v.is(kind::real) && v.real == 0)
     inner = "0"; // of either sign
   else

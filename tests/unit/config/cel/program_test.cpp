@@ -63,10 +63,15 @@ TEST_CASE("cel: each row comes out as it says") {
     auto words = wanted.substr(wanted.find(' ') + 1);
     auto got = self.outcome(source);
     INFO(row, " gave ", got);
-    if (wanted.starts_with("estimate"))
+    evaluation run;
+    if (wanted.starts_with("estimate")) {
       CHECK(self.compile(source)->estimated_cost() == std::stoull(words));
-    else
+    } else if (wanted.starts_with("costs")) {
+      self.compile(source)->evaluate(self, run);
+      CHECK(run.cost() == std::stoull(words));
+    } else {
       CHECK((got[0] == wanted[0] && got.find(words) != got.npos));
+    }
   }
 }
 
@@ -113,6 +118,27 @@ TEST_CASE("cel: what doubles at no cost ends at the limits of memory and time") 
   CHECK(doubled(text, "[a, a]", "'%s'.format([a])").starts_with("fails: operation cancelled"));
 }
 
+TEST_CASE("cel: over budget for certain is only what no input can spare") {
+  auto certain = [](std::string source) {
+    if (auto at = source.find("DEAR"); at != source.npos)
+      source.replace(at, 4, "(size(lists.range(1000001)) > 0)");
+    const declarations known{.variables = {{"x"}, {"may", scalar(kind::resource_check)}}};
+    evaluation run;
+    return program::compile(source, known).value().least_cost(run) > cost_of_one_call;
+  };
+  for (const std::string source :
+       {"DEAR", "DEAR || x", "true && DEAR && x", "x == DEAR", "[x, DEAR]", "true ? DEAR : x",
+        "[1].all(i, x == DEAR)", "lists.range(400).map(i, lists.range(400).map(k, x))",
+        "['a', 'b', 'c'].map(v, may.check(v))"})
+    CHECK_MESSAGE(certain(source), source);
+  for (const std::string source :
+       {"x && DEAR", "true || DEAR", "x.a == DEAR || true", "x ? DEAR : true", "x.all(i, DEAR)",
+        "[].map(i, x == DEAR)", "[1].map(i, x, DEAR)", "x.?a.orValue(DEAR)", "DEAR in []",
+        "x.all(i, x.all(k, x.all(l, true)))", "['a', 'b'].map(v, may.check(v))",
+        "['a', 'b', 'c'].all(v, may.check(v).allowed())"})
+    CHECK_MESSAGE(!certain(source), source);
+}
+
 /// An expression of type int, and its value.
 std::pair<std::string, std::int64_t> some_number(random_source& chance, int depth) {
   if (depth == 0) {
@@ -144,6 +170,8 @@ TEST_CASE("cel: seeded expressions have their values, and cost no more than esti
     REQUIRE((got.is(kind::integer) && made->gives().is(kind::integer)));
     CHECK(got.integer == number.second);
     CHECK(run.cost() <= made->estimated_cost());
+    evaluation rehearsed;
+    CHECK(made->least_cost(rehearsed) <= run.cost());
   }
 }
 

@@ -25,8 +25,10 @@ schema:
       x-kubernetes-list-map-keys: [name]
       items: {type: object, required: [name], properties: {name: {type: string}, port: {type: integer}}}
     others: *ports
+    inner: {type: object, x-kubernetes-embedded-resource: true}
 value:
   metadata: {name: one}
+  inner: {metadata: {namespace: south}}
   name: web
   text: a,b
   count: 3

@@ -1,10 +1,13 @@
 #include "config/schema/definition.hpp"
+#include "config/schema/sharing.hpp"
 #include "config/schema/walk.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <atomic>
+#include <thread>
 
 using namespace troupe;
 using namespace troupe::schema;
@@ -88,6 +91,52 @@ TEST_CASE("definition: a catalog outlives who made it") {
   auto tree = json::parse(R"({"apiVersion":"z.example.com/v1","kind":"Widget","spec":1})");
   CHECK(unknown_fields(*all->find("z.example.com", "v1", "widgets")->of, tree)
         == std::vector<std::string>{"spec"});
+}
+
+TEST_CASE("definition: who holds one kind holds no other") {
+  auto other = compile(crd("a.example.com", "gadgets", "Gadget", {"v1"}), *built_in());
+  auto all = with_definitions(
+    built_in(), {other, compile(crd("z.example.com", "widgets", "Widget", {"v1"}), *built_in())});
+  CHECK(catalog_for(*all->find("", "v1", "pods"), all) == built_in());
+  const auto* widget = all->find("z.example.com", "v1", "widgets");
+  all = catalog_for(*widget, all);
+  CHECK(other.use_count() == 1);
+  CHECK(all->find("z.example.com", "v1", "widgets") == widget);
+}
+
+TEST_CASE("definition: equal parts of schemas are one type, which outlives the first of them") {
+  const type meta;
+  auto with_items = [&](const json& items) {
+    return shared_root({{"properties", {{"a", {{"type", "array"}, {"items", items}}}}}}, meta, "x");
+  };
+  auto first = with_items({{"maxLength", 1}, {"description", "one"}});
+  auto same = with_items({{"maxLength", 1}, {"description", "another"}});
+  CHECK(first->find("a")->of == same->find("a")->of);
+  CHECK(first->published != same->published);
+  CHECK(first->find("a")->of != with_items({{"maxLength", 2}})->find("a")->of);
+  first.reset();
+  CHECK(same->find("a")->of->element->within->max_length == 1);
+
+  std::atomic<int> wrong = 0;
+  auto come_and_go = [&] {
+    for (int i = 0; i < 300; ++i)
+      if (with_items({{"maxLength", i % 3}})->find("a")->of->element->within->max_length != i % 3)
+        ++wrong;
+  };
+  std::thread beside{come_and_go};
+  come_and_go();
+  beside.join();
+  CHECK(wrong == 0);
+}
+
+TEST_CASE("definition: a shared type goes with its last holder") {
+  int made = 0;
+  auto make = [&](type_home&) { ++made; };
+  auto held = shared_type("content", make);
+  CHECK(shared_type("content", make) == held);
+  held.reset();
+  shared_type("content", make);
+  CHECK(made == 2);
 }
 
 TEST_CASE("definition: formats of strings") {
