@@ -81,6 +81,8 @@ void apply(host_ptr self, std::vector<raft::entry> entries) {
     return;
   }
   s.applied = entries.back().index;
+  for (const auto& e : entries)
+    s.upkeep.untrimmed += e.kind == raft::entry_kind::command ? e.bytes().size() : 0;
   s.current = s.with.store.state->current();
   answer_all(self, entries, *done);
   step(self, raft::applied{s.applied});

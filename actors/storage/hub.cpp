@@ -15,6 +15,8 @@ constexpr duration revision_wait = 3s;    // for a revision that has not come he
 constexpr duration abandoned_after = 90s; // nobody asked
 constexpr duration history_deadline = 30s;
 constexpr std::size_t history_page = 1000;
+constexpr std::uint64_t few_changes = 10;       // between two bookmarks: a quiet time
+constexpr std::size_t quiet_window = 4U << 20U; // bytes; what is older is read from the history
 
 struct look {
   using local_only = void;
@@ -48,6 +50,7 @@ struct hub_state {
   std::map<std::string, std::size_t> followed; // by how many subscriptions
   std::uint64_t next = 1;
   instant next_bookmarks{};
+  revision at_last_bookmarks{};
 };
 using pointer = kernel::self_ptr<hub_interface, hub_state>;
 
@@ -230,6 +233,9 @@ void look_around(pointer self) {
   if (self->state.hub && now >= self->state.next_bookmarks) {
     self->state.next_bookmarks = now + bookmark_every;
     perform(self, self->state.hub->bookmarks());
+    auto last = self->state.hub->last();
+    if (last <= std::exchange(self->state.at_last_bookmarks, last) + few_changes)
+      self->state.hub->shed(quiet_window);
   }
   std::vector<std::uint64_t> abandoned;
   for (auto& [id, sub] : self->state.subscriptions) {

@@ -15,16 +15,22 @@ constexpr std::size_t sweep_rows = 2000; // per tick
 constexpr std::uint64_t quiet = 10;      // entries in a second, at most
 constexpr std::uint64_t many = 1000;     // entries not flushed: their memory is worth giving back
 constexpr std::size_t reseal_rows = 500; // per tick
+constexpr std::uint64_t much = 1U << 20U; // bytes of entries: as `many`
 
 /// The log below what the engine holds durably is not needed any more; nor is, in a quiet second,
 /// the memory that writes take for a while.
 void flush(host_ptr self) {
   auto& s = self->state;
   auto idle = s.with.trim && s.applied - std::exchange(s.upkeep.applied, s.applied) <= quiet;
-  auto wanted = idle ? many : s.with.settings.flush_entries;
+  auto heavy = s.upkeep.untrimmed >= much;
+  auto wanted = !idle ? s.with.settings.flush_entries : heavy || s.upkeep.trim_again ? 0 : many;
   if (s.upkeep.flushing || s.installing || s.applied - s.upkeep.flushed < wanted)
     return;
   s.upkeep.flushing = true;
+  if (idle) {
+    s.upkeep.untrimmed = 0;
+    s.upkeep.trim_again = heavy; // the hub lets go of its changes up to a second later
+  }
   auto engine = s.with.store.engine;
   auto trim = idle ? s.with.trim : nullptr;
   kernel::run(

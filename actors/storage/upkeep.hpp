@@ -10,6 +10,8 @@ namespace troupe::storage {
 struct upkeep {
   store::compaction_schedule compaction;
   log_index flushed{};
+  std::uint64_t untrimmed = 0; // bytes of entries applied since memory was given back
+  bool trim_again = false;
   bool flushing = false;
   bool sweeping = true;
   log_index applied{}; // at the last upkeep

@@ -43,6 +43,18 @@ private:
   std::shared_ptr<patience> with_;
 };
 
+/// RocksDB's diary is written under its locks, so it cannot wait: lines that find no room are lost.
+class diary_file final : public rocksdb::FSWritableFileOwnerWrapper {
+public:
+  using FSWritableFileOwnerWrapper::Append;
+  using FSWritableFileOwnerWrapper::FSWritableFileOwnerWrapper;
+
+  IOStatus Append(const Slice& data, const IOOptions& how, IODebugContext* debug) override {
+    target()->Append(data, how, debug).PermitUncheckedError();
+    return IOStatus::OK();
+  }
+};
+
 class patient_file_system final : public rocksdb::FileSystemWrapper {
 public:
   patient_file_system(const std::shared_ptr<rocksdb::FileSystem>& of,
@@ -51,6 +63,11 @@ public:
 
   const char* Name() const override { return "troupe.patient_files"; }
 
+  IOStatus NewLogger(const std::string& path, const IOOptions& how,
+                     std::shared_ptr<rocksdb::Logger>* out, IODebugContext* debug) override {
+    // NOLINTNEXTLINE(bugprone-parent-virtual-call): this one opens its file through us
+    return FileSystem::NewLogger(path, how, out, debug);
+  }
   IOStatus NewWritableFile(const std::string& path, const FileOptions& how, file* out,
                            IODebugContext* debug) override {
     return make([&] { return target()->NewWritableFile(path, how, out, debug); }, path, out);
@@ -71,7 +88,9 @@ private:
       status = once();
       return !status.IsNoSpace();
     });
-    if (status.ok())
+    if (status.ok() && path.ends_with("/LOG"))
+      *out = std::make_unique<diary_file>(std::move(*out));
+    else if (status.ok())
       *out = std::make_unique<patient_file>(std::move(*out), path, with_);
     return status;
   }

@@ -266,7 +266,7 @@ fs::path generation_path(const fs::path& root, std::uint64_t generation) {
 
 /// Makes `generation` the one that the next start opens: durable, atomic.
 result<void> set_generation(const fs::path& root, std::uint64_t generation) {
-  auto fresh = root / (std::string{current_file} + ".new");
+  auto fresh = (root / current_file).concat(".new");
   {
     std::ofstream file{fresh, std::ios::trunc};
     file << generation << '\n';
@@ -335,6 +335,7 @@ public:
       return durable_;
     rocksdb::ReadOptions how;
     how.read_tier = rocksdb::kPersistedTier; // with the log off: the files alone, no memtable
+    how.fill_cache = false;                  // each flush would leave a block that nobody reads
     std::string value;
     auto status = base->db->Get(how, slice(applied_key), &value);
     if (!status.ok())

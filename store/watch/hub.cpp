@@ -223,6 +223,11 @@ watch_plan watch_hub::bookmarks() {
   return plan;
 }
 
+void watch_hub::shed(std::size_t bytes) {
+  if (behind_.empty())
+    window_.trim(bytes);
+}
+
 // -- who is too late -----------------------------------------------------------------------------
 
 void watch_hub::expire(watch_plan& plan) {

@@ -103,6 +103,8 @@ public:
   watch_plan taken(watcher_id who, std::size_t changes);
   /// A bookmark at last() for everyone who asked for them and has been delivered everything.
   watch_plan bookmarks();
+  /// For quiet times: keeps only the newest `bytes` of the window, unless somebody reads in it.
+  void shed(std::size_t bytes);
   /// The state was replaced (a snapshot, a restore): nobody knows what happened in between, so
   /// everybody is expired.
   watch_plan reset(revision last, revision compacted);

@@ -27,8 +27,8 @@ void change_window::advance(revision last) {
   last_ = last;
 }
 
-void change_window::trim() {
-  while (!changes_.empty() && (changes_.size() > limits_.changes || bytes_ > limits_.bytes)) {
+void change_window::trim(std::size_t most_bytes) {
+  while (!changes_.empty() && (changes_.size() > limits_.changes || bytes_ > most_bytes)) {
     start_ = changes_.front()->at;
     bytes_ -= size_of(*changes_.front());
     changes_.pop_front();

@@ -26,7 +26,8 @@ public:
   void add(const change_ptr& what);
   void advance(revision last);
   /// Drops the oldest changes beyond the limits.
-  void trim();
+  void trim() { trim(limits_.bytes); }
+  void trim(std::size_t most_bytes);
   void reset(revision start);
 
   /// Every change after start() up to last() is here.

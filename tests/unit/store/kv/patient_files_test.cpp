@@ -37,6 +37,7 @@ public:
   }
 
   std::atomic<std::uint64_t> unreserved{0}; // bytes written without
+  bool full = false;                        // every write fails
 
 private:
   class contended_file final : public rocksdb::FSWritableFileOwnerWrapper {
@@ -55,7 +56,7 @@ private:
       written_ += data.size();
       if (written_ > reserved_)
         disk_.unreserved += data.size();
-      return target()->Append(data, how, debug);
+      return disk_.full ? IOStatus::NoSpace("no room") : target()->Append(data, how, debug);
     }
 
   private:
@@ -83,6 +84,23 @@ TEST_CASE("patient files: room that is gone between the look and the write is wa
   CHECK(disk->unreserved == 0);
   CHECK(file->GetFileSize({}, nullptr) == 24);
   CHECK_FALSE(waits->short_of_room());
+}
+
+TEST_CASE("patient files: the diary loses lines on a full disk, and goes on afterwards") {
+  temporary_directory where;
+  auto disk = std::make_shared<contended_disk>(0);
+  auto files = patient_files(std::make_shared<patience>(plenty, 1ms), disk);
+  std::shared_ptr<rocksdb::Logger> diary;
+  REQUIRE(files->NewLogger(where.path() + "/LOG", &diary).ok());
+  for (const bool full : {true, true, false}) {
+    disk->full = full;
+    rocksdb::Error(diary, "%s", full ? "lost" : "kept");
+    diary->Flush();
+  }
+  std::string text;
+  REQUIRE(rocksdb::ReadFileToString(files.get(), where.path() + "/LOG", &text).ok());
+  CHECK(text.ends_with("kept\n"));
+  CHECK(text.find("lost") == std::string::npos);
 }
 
 TEST_CASE("patient files: at the end nobody waits any more, and what has no room says so") {

@@ -66,6 +66,19 @@ TEST_CASE("hub: watchers of one prefix share one batch") {
   CHECK(plan.deliver[0].what->changes[0] == changes[0]);
 }
 
+TEST_CASE("hub: the window is shed only when nobody reads in it") {
+  watch_hub hub{revision{10}, revision{1}, {.window = {}, .in_flight = 1}};
+  watch(hub, one, "", 10);
+  CHECK(publish(hub, {"/pods/a"}) == "1:11");
+  CHECK(publish(hub, {"/pods/b"}).empty());
+  hub.shed(0);
+  CHECK(shown(hub.taken(one, 1)) == "1:12");
+  hub.taken(one, 1);
+  hub.shed(0);
+  CHECK(watch(hub, two, "", 11).what == watch_start::read_history);
+  CHECK(publish(hub, {"/pods/c"}) == "1:13");
+}
+
 TEST_CASE("hub: where a watch may start") {
   watch_hub hub{revision{10}, revision{1}, {.window = {.changes = 3}}};
   for (int i = 0; i < 5; ++i)
