@@ -4,11 +4,14 @@
 
 #include <arpa/inet.h>
 #include <array>
+#include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <netinet/in.h>
 #include <netlink/attr.h>
 #include <netlink/msg.h>
+#include <poll.h>
+#include <set>
 #include <vector>
 
 namespace troupe::host {
@@ -57,8 +60,10 @@ tuple read_tuple(nlattr* at) {
 }
 
 struct search {
-  const std::function<bool(const udp_flow&)>& which;
-  std::vector<bytes> found; // the content of CTA_TUPLE_ORIG, which names a flow
+  std::function<bool(const tuple& sent, const tuple& answered)> which;
+  std::uint32_t status = 0; // IPS_*, as the bits of `mask` must be
+  std::uint32_t mask = 0;
+  std::vector<bytes> found{}; // the content of CTA_TUPLE_ORIG, which names a flow
 };
 
 int look_at(nl_msg* message, void* context) {
@@ -66,13 +71,9 @@ int look_at(nl_msg* message, void* context) {
   std::array<nlattr*, CTA_MAX + 1> all{};
   if (nlmsg_parse(nlmsg_hdr(message), sizeof(nfgenmsg), all.data(), CTA_MAX, nullptr) < 0)
     return NL_SKIP;
-  auto sent = read_tuple(all[CTA_TUPLE_ORIG]);
-  auto answered = read_tuple(all[CTA_TUPLE_REPLY]);
-  if (sent.protocol == IPPROTO_UDP
-      && s.which({.destination = sent.destination,
-                  .port = sent.destination_port,
-                  .answerer = answered.source,
-                  .answer_port = answered.source_port})) {
+  auto status = all[CTA_STATUS] ? ntohl(nla_get_u32(all[CTA_STATUS])) : 0;
+  if ((status & s.mask) == s.status // kernels before 5.15 send all
+      && s.which(read_tuple(all[CTA_TUPLE_ORIG]), read_tuple(all[CTA_TUPLE_REPLY]))) {
     const auto* begin = static_cast<const char*>(nla_data(all[CTA_TUPLE_ORIG]));
     s.found.emplace_back(begin, begin + nla_len(all[CTA_TUPLE_ORIG]));
   }
@@ -86,36 +87,78 @@ result<void> forget(nl_sock* socket, const bytes& flow) {
       || nla_put(message.get(), CTA_TUPLE_ORIG | NLA_F_NESTED, static_cast<int>(flow.size()),
                  flow.data())
            < 0)
-    return failure{.message = "forget a UDP flow: out of memory"};
+    return failure{.message = "forget a flow: out of memory"};
   int rc = nl_send_auto(socket, message.get());
   if (rc >= 0)
     rc = nl_wait_for_ack(socket);
   if (rc < 0 && rc != -NLE_OBJ_NOTFOUND) // it may have ended by itself
-    return netlink_failure("forget a UDP flow", rc);
+    return netlink_failure("forget a flow", rc);
   return {};
 }
 
-} // namespace
-
-result<std::size_t> forget_udp(const std::function<bool(const udp_flow&)>& which) {
+result<nl_socket> open_tracking() {
   nl_socket socket{nl_socket_alloc()};
   if (!socket)
     return failure{.message = "open a netlink socket: out of memory"};
   if (int rc = nl_connect(socket.get(), NETLINK_NETFILTER); rc < 0)
     return netlink_failure("open a netlink socket for connection tracking", rc);
   nl_socket_set_msg_buf_size(socket.get(), 64 * 1024);
-  search s{.which = which, .found = {}};
-  nl_socket_modify_cb(socket.get(), NL_CB_VALID, NL_CB_CUSTOM, look_at, &s);
+  return socket;
+}
+
+result<void> find_flows(nl_sock* socket, search& s) {
+  s.found.clear();
+  nl_socket_modify_cb(socket, NL_CB_VALID, NL_CB_CUSTOM, look_at, &s);
+  nl_msg_ptr message{nlmsg_alloc_simple(message_type(IPCTNL_MSG_CT_GET), NLM_F_DUMP)};
   auto content = header;
-  int rc = nl_send_simple(socket.get(), message_type(IPCTNL_MSG_CT_GET), NLM_F_DUMP, &content,
-                          sizeof(content));
+  if (!message || nlmsg_append(message.get(), &content, sizeof(content), NLMSG_ALIGNTO) < 0
+      || (s.mask != 0
+          && (nla_put_u32(message.get(), CTA_STATUS, htonl(s.status)) < 0
+              || nla_put_u32(message.get(), CTA_STATUS_MASK, htonl(s.mask)) < 0)))
+    return failure{.message = "list the flows: out of memory"};
+  int rc = nl_send_auto(socket, message.get());
   if (rc >= 0)
-    rc = nl_recvmsgs_default(socket.get());
+    rc = nl_recvmsgs_default(socket);
   if (rc < 0)
-    return netlink_failure("list the UDP flows", rc);
+    return netlink_failure("list the flows", rc);
+  return {};
+}
+
+/// With `respite_ms`, only those that are still found so much later.
+result<std::size_t> forget_flows(search s, int respite_ms = 0) {
+  OR_RETURN(auto socket, open_tracking());
+  CHECK_RETURN(find_flows(socket.get(), s));
+  if (respite_ms > 0 && !s.found.empty()) {
+    poll(nullptr, 0, respite_ms);
+    std::set<bytes> before(s.found.begin(), s.found.end());
+    CHECK_RETURN(find_flows(socket.get(), s));
+    std::erase_if(s.found, [&](const bytes& flow) { return !before.contains(flow); });
+  }
   for (const auto& flow : s.found)
     CHECK_RETURN(forget(socket.get(), flow));
   return s.found.size();
+}
+
+} // namespace
+
+result<std::size_t> forget_udp(const std::function<bool(const udp_flow&)>& which) {
+  return forget_flows({.which = [&](const tuple& sent, const tuple& answered) {
+    return sent.protocol == IPPROTO_UDP
+           && which({.destination = sent.destination,
+                     .port = sent.destination_port,
+                     .answerer = answered.source,
+                     .answer_port = answered.source_port});
+  }});
+}
+
+result<std::size_t>
+forget_unanswered(const std::function<bool(const std::string&, std::uint16_t)>& gone) {
+  constexpr int respite_ms = 100;
+  auto which = [&](const tuple& sent, const tuple& answered) {
+    return sent.protocol == IPPROTO_TCP && gone(answered.source, answered.source_port);
+  };
+  return forget_flows({.which = which, .status = IPS_DST_NAT, .mask = IPS_DST_NAT | IPS_SEEN_REPLY},
+                      respite_ms);
 }
 
 } // namespace troupe::host

@@ -1,4 +1,4 @@
-// What the kernel remembers of UDP flows (connection tracking) in this network namespace.
+// What the kernel remembers of flows (connection tracking) in this network namespace.
 #pragma once
 
 #include "config/base/result.hpp"
@@ -19,5 +19,11 @@ struct udp_flow {
 /// Forgets the IPv4 flows that `which` chooses, so that their next packet is looked up anew; how
 /// many. Reads all flows: for rare changes.
 result<std::size_t> forget_udp(const std::function<bool(const udp_flow&)>& which);
+
+/// Forgets the TCP connections that were translated to an IPv4 address and port that `gone`
+/// chooses, and have no answer yet: their next SYN is looked up anew. How many. Where it finds some
+/// it blocks for 100 ms, so that an answer which is on its way arrives.
+result<std::size_t>
+forget_unanswered(const std::function<bool(const std::string&, std::uint16_t)>& gone);
 
 } // namespace troupe::host

@@ -13,6 +13,7 @@
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
+#include <thread>
 #include <unistd.h>
 
 namespace troupe::host {
@@ -62,6 +63,19 @@ void end(const child& c) {
   close(c.pidfd);
 }
 
+/// Before anybody can dial the child: a question for an address that nobody has yet is repeated
+/// only after a second. In a thread that ends, since it changes its namespace.
+result<void> configure_within(const child& c, const isolation& apart) {
+  result<void> done;
+  std::thread{[&] {
+    if (setns(c.pidfd, CLONE_NEWNET) == 0)
+      done = configure_network(apart.cidr, apart.gateway);
+    else
+      done = system_failure("enter the network namespace of " + apart.cidr, errno);
+  }}.join();
+  return done;
+}
+
 } // namespace
 
 result<child> start(const launch& what) {
@@ -99,6 +113,8 @@ result<child> start(const launch& what) {
     auto joined = delete_link(what.apart.veth); // see the header
     if (joined)
       joined = create_veth(what.apart.veth, what.apart.bridge, "eth0", c.pid);
+    if (joined && !what.apart.cidr.empty())
+      joined = configure_within(c, what.apart);
     if (!joined) {
       end(c);
       return std::move(joined).error();

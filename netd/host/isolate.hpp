@@ -16,7 +16,9 @@ struct isolation {
   bool process =
     false; // own PID namespace: the started process is its first, and all in it die with it
   std::string bridge;
-  std::string veth; // at most 15 characters
+  std::string veth;      // at most 15 characters
+  std::string cidr{};    // of eth0, as "10.222.1.1/16"; empty: the command sets its network up
+  std::string gateway{}; // with `cidr`; empty: no default route
 };
 
 struct launch {

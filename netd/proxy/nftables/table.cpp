@@ -2,6 +2,7 @@
 
 #include "netd/host/bridged.hpp"
 #include "netd/host/conntrack.hpp"
+#include "netd/model/departed.hpp"
 #include "netd/proxy/nftables/listing.hpp"
 
 #include <nftables/libnftables.h>
@@ -60,6 +61,8 @@ void nft_table::put(const std::string& service, service_routes routes) {
   static const std::vector<service_route> none;
   auto before = routes_.find(service);
   ended_.merge(ended_ways(before == routes_.end() ? none : *before->second, *routes));
+  if (before != routes_.end())
+    departed_.merge(departed(*before->second, *routes));
   health_ports_[service] = routes->empty() ? health_port{} : routes->front().health;
   wanted_.put(service, *routes);
   if (routes->empty())
@@ -91,6 +94,7 @@ result<void> nft_table::apply(const route_changes& changes) {
     if (!framed)
       CHECK_RETURN(remember_frame());
   }
+  waiting_.give(std::exchange(departed_, {}));
   CHECK_RETURN(answer_health_checks());
   return forget_ended();
 }

@@ -5,6 +5,7 @@
 #include "netd/proxy/health.hpp"
 #include "netd/proxy/nftables/rules.hpp"
 #include "netd/proxy/proxy.hpp"
+#include "netd/proxy/second_chance.hpp"
 
 #include <memory>
 
@@ -15,7 +16,7 @@ namespace troupe::netd {
 /// Owns the table: made anew, with all that is wanted, by the first `apply` and by the first one
 /// after a failure, so that whatever else was there is replaced in one transaction; removed by
 /// `close` only: pods outlive this process. UDP flows to endpoints that went are forgotten, and
-/// those that found none.
+/// those that found none; so are TCP connections that such an endpoint has never answered.
 class nft_table final : public proxy {
 public:
   static result<std::unique_ptr<nft_table>> open(nft_options options);
@@ -43,6 +44,8 @@ private:
   nft_elements wanted_;
   std::map<std::string, service_routes> routes_; // as put
   std::set<ended_way> ended_;                    // UDP: to be forgotten once the rules stand
+  std::set<endpoint> departed_;                  // TCP: likewise
+  second_chance waiting_;
   health_server health_;
   std::map<std::string, health_port> health_ports_; // by Service: still to be served so
   bool stands_ = false;                             // the kernel's table is as we believe

@@ -1,4 +1,5 @@
 #include "config/base/random.hpp"
+#include "netd/model/departed.hpp"
 #include "netd/model/routes.hpp"
 
 #include <doctest/doctest.h>
@@ -164,6 +165,21 @@ TEST_CASE("routes: ended ways are those of UDP that lead nowhere or elsewhere no
   dns.over = protocol::tcp;
   CHECK(ended_ways({dns}, {}).empty());
   CHECK(ended_ways({}, {dns}).empty());
+}
+
+TEST_CASE("a TCP endpoint has departed when no way leads to it any more") {
+  endpoint a{"10.244.1.2", 80};
+  endpoint b{"10.244.1.3", 80};
+  auto to = [](std::vector<endpoint> inner, std::vector<endpoint> outer, protocol over) {
+    return std::vector<service_route>{
+      {.name = "web", .over = over, .ways = {{"10.96.0.20", 80, inner}, {"", 30080, outer}}}};
+  };
+  auto both = to({a, b}, {a}, protocol::tcp);
+  CHECK(departed(both, to({b}, {}, protocol::tcp)) == std::set{a});
+  CHECK(departed(both, to({b}, {a}, protocol::tcp)).empty());
+  CHECK(departed(both, to({a, b}, {a}, protocol::udp)) == std::set{a, b});
+  CHECK(departed(to({a}, {a}, protocol::udp), {}).empty());
+  CHECK(departed({}, both).empty());
 }
 
 /// One endpoint on this node ("here") and one elsewhere, or only the latter.

@@ -3,6 +3,8 @@
 #include "tests/unit/netd/proxy/spaces.hpp"
 
 #include <array>
+#include <fcntl.h>
+#include <poll.h>
 #include <thread>
 
 namespace troupe::netd {
@@ -203,6 +205,39 @@ TEST_CASE("nftables table: a UDP sender that keeps its port moves on with the en
                 return flow.destination == "10.244.1.3" && flow.port == 5353;
               }));
     return expect(others == 1, "a flow that is none of the service's was left alone");
+  }));
+}
+
+TEST_CASE("nftables table: who waits for a dead endpoint gets another, who has an answer stays") {
+  if (geteuid() != 0)
+    return;
+  CHECK(in_own_namespace([]() -> result<void> {
+    CHECK_RETURN(host::set_up("lo"));
+    CHECK_RETURN(host::create_bridge("br0", "10.244.1.2/8"));
+    OR_RETURN(auto table, nft_table::open(options));
+    auto serve = [&](const tcp_socket& s, std::uint16_t port) -> result<void> {
+      auto at = address("10.244.1.2", port);
+      CHECK_RETURN(expect(bind(s.fd, reinterpret_cast<sockaddr*>(&at), sizeof(at)) == 0, "bind"));
+      listen(s.fd, 0); // silent while one connection waits to be accepted
+      return table->apply(only({web({{"10.244.1.2", port}})}));
+    };
+    auto hears = [](int fd) {
+      pollfd one{.fd = fd, .events = POLLIN, .revents = 0};
+      return poll(&one, 1, 30'000) == 1;
+    };
+    auto call = [](const tcp_socket& s) {
+      auto to = address("10.96.0.20", 80);
+      return connect(s.fd, reinterpret_cast<sockaddr*>(&to), sizeof(to)) == 0;
+    };
+    tcp_socket first, second, answered, waiting;
+    CHECK_RETURN(serve(first, 8080));
+    CHECK_RETURN(expect(call(answered) && hears(first.fd), "the first endpoint answers once"));
+    fcntl(waiting.fd, F_SETFL, O_NONBLOCK);
+    call(waiting);
+    CHECK_RETURN(serve(second, 8081));
+    CHECK_RETURN(expect(hears(second.fd), "the connection that waited comes to the second"));
+    send(answered.fd, "x", 1, MSG_NOSIGNAL);
+    return expect(hears(accept(first.fd, nullptr, nullptr)), "the other stays with the first");
   }));
 }
 
