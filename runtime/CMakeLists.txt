@@ -1,4 +1,4 @@
-foreach(part base host usage image cri csi disks containerd fake preflight stream)
+foreach(part base host usage image cri csi devices disks containerd fake preflight stream)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})
   endif()

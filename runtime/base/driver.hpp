@@ -51,6 +51,11 @@ public:
   virtual void image_status(std::string name, reply<image> to) = 0;
   /// Answers the id of what was pulled. Credentials are tried in turn; none: as nobody.
   virtual void pull(std::string name, std::vector<credentials> auth, reply<std::string> to) = 0;
+  /// reason::method_not_allowed where the runtime does not tell.
+  virtual void progress(reply<downloads> to) = 0;
+  /// Answers the directories that make up the image's files, the top one first. They stay as long
+  /// as the sandbox; asked again for the same volume, the answer is the same.
+  virtual void hold_image(image_to_hold what, reply<std::vector<std::string>> to) = 0;
   virtual void list_images(reply<std::vector<image>> to) = 0;
   virtual void remove_image(std::string id, reply<void> to) = 0;
 

@@ -82,6 +82,7 @@ struct resources {
   std::int64_t cpu_period = 0; // microseconds
   std::int64_t memory_bytes = 0;
   std::int64_t oom_score_adj = 0;
+  std::map<std::string, std::int64_t> huge_pages; // bytes by the kernel's name of a size: 2MB
   bool operator==(const resources&) const = default;
 };
 
@@ -126,7 +127,8 @@ struct mount {
   /// Whether what is mounted below is read-only too.
   enum class recursion : std::uint8_t { no, if_possible, yes };
   recursion read_only_below = recursion::no;
-  bool relabel = false; // for SELinux
+  bool relabel = false;      // for SELinux
+  bool keeps_owners = false; // in a user namespace: the owners of its files are not shifted
   bool operator==(const mount&) const = default;
 };
 
@@ -155,6 +157,7 @@ struct device {
   std::string container_path;
   std::string host_path;
   bool read_only = false;
+  std::string permissions; // of r, w and m; empty: as `read_only` says
   bool operator==(const device&) const = default;
 };
 
@@ -177,6 +180,7 @@ struct container_config {
   runtime::security security;
   bool ends = false; // others wait for its end (an init container): for runtimes that only pretend
   std::vector<device> devices;
+  std::vector<std::string> cdi_devices; // vendor.com/class=name
   bool operator==(const container_config&) const = default;
 };
 
@@ -212,6 +216,8 @@ struct container_status {
   std::string hash;     // of the spec it was made from
   std::string log_path; // absolute
   string_map labels;
+  std::optional<runtime::resources> resources; // of CPU and memory; nothing: it does not tell
+  bool superseded = false; // the kubelet's mark: all of its pod's containers start over
   bool operator==(const container_status&) const = default;
 };
 
@@ -253,6 +259,21 @@ struct image {
   bool operator==(const image&) const = default;
 };
 
+/// An image whose files a pod wants as a volume.
+struct image_to_hold {
+  std::string sandbox_id;
+  sandbox_config sandbox;
+  std::string volume; // its name in the pod
+  std::string image;  // its id
+};
+
+/// The layers that are on their way to this node, of whichever images.
+struct downloads {
+  std::uint32_t layers = 0;
+  std::int64_t bytes = 0; // that have come
+  std::int64_t of_bytes = 0;
+};
+
 struct credentials {
   std::string user;
   std::string password;
@@ -264,11 +285,20 @@ struct about {
   std::string version; // 1.6.20
 };
 
+/// What the runtime can do with one of its handlers.
+struct handler_features {
+  std::string name; // empty: the default one
+  bool read_only_below = false;
+  bool own_users = false;
+  bool operator==(const handler_features&) const = default;
+};
+
 struct health {
   bool runtime_ready = false;
   bool network_ready = false;
   std::string runtime_message;
   std::string network_message;
+  std::vector<handler_features> handlers; // older runtimes name none
   bool operator==(const health&) const = default;
 };
 

@@ -47,10 +47,13 @@ std::string config_text(const options& with, const runtime::machine& machine,
   out += "sandbox_image = " + quoted(with.sandbox_image) + "\n";
   out += "disable_apparmor = " + std::string(truth(!machine.apparmor)) + "\n";
   out += "systemd_cgroup = false\n";
-  out += "disable_hugetlb_controller = true\n";
+  out += "disable_hugetlb_controller = " + std::string(truth(!machine.limits_huge_pages)) + "\n";
   out += "tolerate_missing_hugetlb_controller = true\n";
   out += "restrict_oom_score_adj = " + std::string(truth(clamp_score)) + "\n";
   out += "netns_mounts_under_state_dir = true\n";
+  out += R"([plugins."io.containerd.grpc.v1.cri".registry])"
+         "\n";
+  out += "config_path = " + quoted(with.registries) + "\n";
   out += R"([plugins."io.containerd.grpc.v1.cri".cni])"
          "\n";
   out += "bin_dir = " + quoted(cni_bin) + "\n";

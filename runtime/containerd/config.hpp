@@ -16,6 +16,7 @@ struct options {
   std::string sandbox_image;
   std::string oci_runtime = "runc"; // runc or crun: the default; both can be named by RuntimeClass
   std::string program = "containerd";
+  std::string registries{}; // has a directory for each one with a CA or mirrors; empty: none
 
   std::string socket() const { return state + "/containerd.sock"; }
   bool operator==(const options&) const = default;

@@ -1,10 +1,10 @@
 #include "runtime/containerd/server.hpp"
 
+#include "runtime/containerd/strays.hpp"
 #include "runtime/host/process.hpp"
 
 #include <algorithm>
 #include <atomic>
-#include <cerrno>
 #include <condition_variable>
 #include <csignal>
 #include <cstring>
@@ -27,6 +27,7 @@ namespace fs = std::filesystem;
 constexpr auto first_wait = 100ms;
 constexpr auto longest_wait = 10s;
 constexpr auto steady = 30s; // a run of that length starts the waits anew
+constexpr int stray_look_ms = 10'000;
 constexpr auto import_limit = 1min;
 constexpr std::uintmax_t log_limit = 10U << 20;
 
@@ -143,12 +144,15 @@ private:
     std::error_code ignored;
     if (fs::file_size(log_path(), ignored) > log_limit && !ignored)
       fs::rename(log_path(), log_path() + ".1", ignored);
+    auto left = estate_of(with_);
     auto child = runtime::process::start({with_.program, "--config", config_path()}, log_path());
     if (!child)
       return child.error().message;
     watch_.started(child->pid());
     pollfd events[] = {{child->pidfd(), POLLIN, 0}, {stop_, POLLIN, 0}};
-    while (poll(events, 2, -1) < 0 && errno == EINTR) {
+    while (poll(events, 2, stray_look_ms) <= 0) {
+      settle(with_, std::exchange(left, {}));
+      end_strays(with_);
     }
     if (auto status = child->wait(0ns))
       return "containerd ended with " + runtime::describe_end(*status);

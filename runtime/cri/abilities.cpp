@@ -14,11 +14,22 @@ failure unable(std::string message) {
 
 } // namespace
 
+std::vector<runtime::handler_features> handlers_of(const wire::StatusResponse& status) {
+  std::vector<runtime::handler_features> out;
+  for (const auto& one : status.runtime_handlers())
+    out.push_back(
+      {one.name(), one.features().recursive_read_only_mounts(), one.features().user_namespaces()});
+  std::ranges::sort(out, {}, &runtime::handler_features::name); // they come in any order
+  return out;
+}
+
 abilities abilities_of(const wire::StatusResponse& status, const std::string& handler) {
   abilities out{.only_these_groups = status.features().supplemental_groups_policy()};
-  for (const auto& one : status.runtime_handlers())
-    if (one.name() == handler)
-      out.read_only_below = one.features().recursive_read_only_mounts();
+  for (const auto& one : handlers_of(status))
+    if (one.name == handler) {
+      out.read_only_below = one.read_only_below;
+      out.own_users = one.own_users;
+    }
   return out;
 }
 
@@ -32,8 +43,9 @@ bool needs_abilities(const runtime::container_config& config) {
 }
 
 result<void> check(const runtime::sandbox_config& config, const abilities& can) {
-  if (config.own_users)
-    return unable("this node cannot give a pod a user namespace of its own (hostUsers: false)");
+  if (config.own_users && !can.own_users)
+    return unable("this node cannot give a pod a user namespace of its own (hostUsers: false): "
+                  "that takes containerd 2.0 with runc 1.2 or crun 1.9, and Linux 6.3");
   if (config.only_these_groups && !can.only_these_groups)
     return unable("SupplementalGroupsPolicy=Strict is not supported in this node");
   return {};

@@ -10,9 +10,11 @@ namespace troupe::cri {
 struct abilities {
   bool only_these_groups = false; // supplementalGroupsPolicy: Strict
   bool read_only_below = false;   // recursiveReadOnly
+  bool own_users = false;         // hostUsers: false
   bool operator==(const abilities&) const = default;
 };
 
+std::vector<runtime::handler_features> handlers_of(const wire::StatusResponse& status);
 /// With one handler; empty: the default one.
 abilities abilities_of(const wire::StatusResponse& status, const std::string& handler);
 

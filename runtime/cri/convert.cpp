@@ -156,6 +156,11 @@ wire::LinuxContainerResources to_wire(const runtime::resources& limits) {
   out.set_cpu_period(limits.cpu_period);
   out.set_memory_limit_in_bytes(limits.memory_bytes);
   out.set_oom_score_adj(limits.oom_score_adj);
+  for (const auto& [size, bytes] : limits.huge_pages) {
+    auto& to = *out.add_hugepage_limits();
+    to.set_page_size(size);
+    to.set_limit(static_cast<std::uint64_t>(bytes));
+  }
   return out;
 }
 
@@ -176,8 +181,11 @@ wire::ContainerConfig to_wire(const runtime::container_config& config) {
     auto& to = *out.add_devices();
     to.set_container_path(device.container_path);
     to.set_host_path(device.host_path);
-    to.set_permissions(device.read_only ? "r" : "mrw");
+    const auto* usual = device.read_only ? "r" : "mrw";
+    to.set_permissions(device.permissions.empty() ? usual : device.permissions);
   }
+  for (const auto& name : config.cdi_devices)
+    out.add_cdi_devices()->set_name(name);
   for (const auto& mount : config.mounts) {
     auto& to = *out.add_mounts();
     to.set_container_path(mount.container_path);

@@ -70,6 +70,13 @@ runtime::container_status from_wire(const wire::ContainerStatus& status) {
   out.image_id = status.image_ref();
   out.hash = find(status.annotations(), runtime::label::container_hash);
   out.log_path = status.log_path();
+  if (status.resources().has_linux()) {
+    const auto& has = status.resources().linux();
+    out.resources = runtime::resources{.cpu_shares = has.cpu_shares(),
+                                       .cpu_quota = has.cpu_quota(),
+                                       .cpu_period = has.cpu_period(),
+                                       .memory_bytes = has.memory_limit_in_bytes()};
+  }
   out.labels = copy(status.labels());
   return out;
 }

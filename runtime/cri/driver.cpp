@@ -5,6 +5,8 @@
 #include "runtime/cri/convert.hpp"
 #include "runtime/cri/events.hpp"
 #include "runtime/cri/inspection.hpp"
+#include "runtime/cri/layers.hpp"
+#include "runtime/cri/users.hpp"
 
 #include <optional>
 
@@ -70,8 +72,11 @@ public:
     calls_.start<wire::StatusResponse>(
       "ask the runtime's status", wire::StatusRequest{}, limits_.request,
       TROUPE_CRI(runtime_, Status),
-      answer<wire::StatusResponse>(
-        std::move(to), [](const wire::StatusResponse& r) { return from_wire(r.status()); }));
+      answer<wire::StatusResponse>(std::move(to), [](const wire::StatusResponse& r) {
+        auto out = from_wire(r.status());
+        out.handlers = handlers_of(r);
+        return out;
+      }));
   }
 
   void run_sandbox(runtime::sandbox_config config, runtime::reply<std::string> to) override {
@@ -89,6 +94,22 @@ public:
     wire::RunPodSandboxRequest request;
     *request.mutable_config() = to_wire(config);
     request.set_runtime_handler(config.handler);
+    if (!config.own_users)
+      return send(std::move(request), std::move(to));
+    calls_.start<wire::ListPodSandboxResponse>(
+      "list pod sandboxes", wire::ListPodSandboxRequest{}, limits_.request,
+      TROUPE_CRI(runtime_, ListPodSandbox),
+      [this, request, to](const result<wire::ListPodSandboxResponse>& all) {
+        auto first = all ? ranges_.take(*all) : result<std::uint32_t>(all.error());
+        if (!first)
+          return to(first.error());
+        auto shifted = request;
+        shift_users(*shifted.mutable_config(), *first);
+        send(std::move(shifted), to);
+      });
+  }
+
+  void send(wire::RunPodSandboxRequest request, runtime::reply<std::string> to) {
     calls_.start<wire::RunPodSandboxResponse>(
       "run pod sandbox", std::move(request), limits_.sandbox, TROUPE_CRI(runtime_, RunPodSandbox),
       answer<wire::RunPodSandboxResponse>(
@@ -128,6 +149,24 @@ public:
     request.set_pod_sandbox_id(std::move(sandbox_id));
     *request.mutable_config() = to_wire(config);
     *request.mutable_sandbox_config() = to_wire(sandbox);
+    if (!sandbox.own_users)
+      return send(std::move(request), std::move(to));
+    wire::PodSandboxStatusRequest of;
+    of.set_pod_sandbox_id(request.pod_sandbox_id());
+    calls_.start<wire::PodSandboxStatusResponse>(
+      "ask a sandbox's status", std::move(of), limits_.request,
+      TROUPE_CRI(runtime_, PodSandboxStatus),
+      [this, request, to, mounts = config.mounts](const result<wire::PodSandboxStatusResponse>& r) {
+        auto first = r ? first_id_of(r->status()) : result<std::uint32_t>(r.error());
+        if (!first)
+          return to(first.error());
+        auto shifted = request;
+        shift_users(shifted, mounts, *first);
+        send(std::move(shifted), to);
+      });
+  }
+
+  void send(wire::CreateContainerRequest request, runtime::reply<std::string> to) {
     calls_.start<wire::CreateContainerResponse>(
       "create container", std::move(request), limits_.request,
       TROUPE_CRI(runtime_, CreateContainer),
@@ -216,6 +255,33 @@ public:
       "pull image", std::move(request), limits_.pull, TROUPE_CRI(images_, PullImage),
       answer<wire::PullImageResponse>(
         std::move(to), [](const auto& r) { return result<std::string>(r.image_ref()); }));
+  }
+
+  void progress(runtime::reply<runtime::downloads> to) override {
+    ask_downloads({calls_, channel_, limits_.request}, std::move(to));
+  }
+
+  void hold_image(runtime::image_to_hold what,
+                  runtime::reply<std::vector<std::string>> to) override {
+    auto holder = holder_of(what);
+    auto held = [this, to](const result<std::string>& id) {
+      if (!id)
+        return to(id.error());
+      ask_layers({calls_, channel_, limits_.request}, *id, to);
+    };
+    wire::ListContainersRequest request;
+    for (const auto& [key, value] : holder.labels)
+      (*request.mutable_filter()->mutable_label_selector())[key] = value;
+    calls_.start<wire::ListContainersResponse>(
+      "list containers", std::move(request), limits_.request, TROUPE_CRI(runtime_, ListContainers),
+      [this, what, holder, held](const result<wire::ListContainersResponse>& r) {
+        if (!r)
+          held(r.error());
+        else if (r->containers_size() > 0)
+          held(std::string(r->containers(0).id()));
+        else
+          create_fitting(what.sandbox_id, holder, what.sandbox, held);
+      });
   }
 
   void list_images(runtime::reply<std::vector<runtime::image>> to) override {
@@ -339,6 +405,7 @@ private:
   std::shared_ptr<grpc::Channel> channel_;
   std::unique_ptr<wire::RuntimeService::Stub> runtime_;
   std::unique_ptr<wire::ImageService::Stub> images_;
+  id_ranges ranges_;
   calls calls_;
   std::optional<event_source> events_;
 };

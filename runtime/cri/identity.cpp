@@ -50,6 +50,16 @@ result<bool> uses_systemd(wire::RuntimeService::Stub& runtime, duration limit) {
   return found != status.info().end() && systemd_in(found->second);
 }
 
+std::string place_of_images(const std::string& socket, duration limit) {
+  grpc::ClientContext context;
+  prepare(context, limit);
+  wire::ImageFsInfoResponse info;
+  auto done = wire::ImageService::NewStub(connect(socket))->ImageFsInfo(&context, {}, &info);
+  if (!done.ok() || info.image_filesystems().empty())
+    return {};
+  return info.image_filesystems(0).fs_id().mountpoint();
+}
+
 } // namespace
 
 result<identity> identify(const std::string& socket, duration limit) {
@@ -60,7 +70,7 @@ result<identity> identify(const std::string& socket, duration limit) {
   if (auto done = runtime->Version(&context, {}, &version); !done.ok())
     return failure_of(done, "ask the container runtime at " + socket + " for its version");
   OR_RETURN(auto systemd, uses_systemd(*runtime, limit));
-  return identity{.name = version.runtime_name(), .systemd_cgroups = systemd};
+  return identity{version.runtime_name(), systemd, place_of_images(socket, limit)};
 }
 
 } // namespace troupe::cri

@@ -11,6 +11,7 @@ namespace troupe::cri {
 struct identity {
   std::string name; // what container ids begin with
   bool systemd_cgroups = false;
+  std::string images{}; // a directory of their file system; empty: it does not say
   bool operator==(const identity&) const = default;
 };
 

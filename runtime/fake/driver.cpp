@@ -15,11 +15,11 @@ using runtime::sandbox_state;
 struct sandbox {
   runtime::sandbox_status status;
   runtime::sandbox_config config;
+  std::set<std::string> containers; // their ids
 };
 
 struct container {
   runtime::container_status status;
-  runtime::container_config config;
   behaviour acts;
   std::string pod_uid;
   std::vector<reply<void>> waiting; // stops that wait for its end
@@ -67,8 +67,11 @@ public:
       0ns,
       [this, id, to] {
         lose_sandbox(id);
-        std::erase_if(containers_, [&](const auto& c) { return c.second.status.sandbox_id == id; });
-        sandboxes_.erase(id);
+        if (auto gone = sandboxes_.extract(id)) {
+          for (const auto& inside : gone.mapped().containers)
+            containers_.erase(inside);
+          of_pods_.erase({gone.mapped().config.pod.uid, id});
+        }
         to({});
       },
       to);
@@ -99,7 +102,8 @@ public:
       0ns,
       [this, id, to] {
         end(id, 137);
-        containers_.erase(id);
+        if (auto gone = containers_.extract(id))
+          sandboxes_.at(gone.mapped().status.sandbox_id).containers.erase(id);
         to({});
       },
       to);
@@ -112,7 +116,7 @@ public:
         auto found = containers_.find(id);
         if (found == containers_.end())
           return to(no_such("container", id));
-        found->second.config.resources = limits;
+        found->second.status.resources = limits;
         to({});
       },
       to);
@@ -161,6 +165,16 @@ public:
         to(image_of(name).id);
       },
       to);
+  }
+
+  void progress(reply<runtime::downloads> to) override {
+    later(
+      0ns, [to] { to(runtime::downloads{}); }, to);
+  }
+
+  void hold_image(runtime::image_to_hold what, reply<std::vector<std::string>> to) override {
+    later(
+      0ns, [to, image = what.image] { to(std::vector<std::string>{image}); }, to);
   }
 
   void list_images(reply<std::vector<runtime::image>> to) override {
@@ -255,11 +269,7 @@ public:
       return false;
     found->second.status.state = sandbox_state::not_ready;
     found->second.status.ips.clear();
-    std::vector<std::string> inside;
-    for (const auto& [container_id, c] : containers_)
-      if (c.status.sandbox_id == id)
-        inside.push_back(container_id);
-    for (const auto& container_id : inside)
+    for (const auto& container_id : found->second.containers)
       end(container_id, 137);
     report(runtime::change::kind::exited, id);
     return true;
@@ -309,8 +319,12 @@ private:
   }
 
   result<std::string> add_sandbox(const runtime::sandbox_config& config) {
+    for (const auto& old : look(config.pod.uid).sandboxes)
+      if (old.attempt == config.attempt)
+        return failure{.reason = reason::already_exists, .message = "its name is " + old.id + "'s"};
     auto id = next_id("sandbox");
     auto& made = sandboxes_[id];
+    of_pods_.emplace(config.pod.uid, id);
     made.config = config;
     made.status = {.id = id,
                    .pod = config.pod,
@@ -332,7 +346,7 @@ private:
       return no_such("ready sandbox", sandbox_id);
     auto id = next_id("container");
     auto& made = containers_[id];
-    made.config = config;
+    in->second.containers.insert(id);
     made.pod_uid = in->second.config.pod.uid;
     made.acts = with_.behave ? with_.behave(config, in->second.config) : behaviour{};
     made.status.id = id;
@@ -347,6 +361,7 @@ private:
     made.status.hash = hash == config.annotations.end() ? std::string() : hash->second;
     made.status.log_path = in->second.config.log_directory + "/" + config.log_path;
     made.status.labels = config.labels;
+    made.status.resources = config.resources;
     return id;
   }
 
@@ -389,12 +404,13 @@ private:
 
   runtime::pod_state look(const std::string& pod_uid) const {
     runtime::pod_state out;
-    for (const auto& [id, s] : sandboxes_)
-      if (s.config.pod.uid == pod_uid)
-        out.sandboxes.push_back(s.status);
-    for (const auto& [id, c] : containers_)
-      if (c.pod_uid == pod_uid)
-        out.containers.push_back(c.status);
+    for (auto at = of_pods_.lower_bound({pod_uid, {}});
+         at != of_pods_.end() && at->first == pod_uid; ++at) {
+      const auto& s = sandboxes_.at(at->second);
+      out.sandboxes.push_back(s.status);
+      for (const auto& id : s.containers)
+        out.containers.push_back(containers_.at(id).status);
+    }
     auto newer = [](const auto& a, const auto& b) {
       return a.created != b.created ? a.created > b.created : a.attempt > b.attempt;
     };
@@ -417,6 +433,7 @@ private:
   options with_;
   std::map<std::string, sandbox> sandboxes_;
   std::map<std::string, container> containers_;
+  std::set<std::pair<std::string, std::string>> of_pods_; // a pod's uid, a sandbox's id
   std::set<std::string> images_;
   std::function<void(runtime::change)> listener_;
   std::uint64_t counter_ = 0;

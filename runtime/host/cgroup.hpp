@@ -14,6 +14,7 @@ struct machine {
   cgroup_layout cgroups = cgroup_layout::unified;
   bool may_lower_oom_score = true; // CAP_SYS_RESOURCE
   bool apparmor = false;
+  bool limits_huge_pages = false; // the controller hugetlb is where runtimes look for it
 };
 
 /// Looks at this process's own machine.
@@ -23,7 +24,10 @@ machine examine_machine();
 result<void> make_cgroup(const std::string& path);
 /// Removes it and what is below, in every hierarchy. Fails while processes are in it.
 result<void> remove_cgroup(const std::string& path);
-/// What is not there is left alone: not every machine has every controller.
+/// KILL for every process in it and below it.
+void kill_cgroup(const std::string& path);
+/// What is not there is left alone: not every machine has every controller. Of a slice systemd is
+/// told as well, here and at its removal.
 result<void> limit_cgroup(const group_to_limit& what);
 /// The same in one hierarchy, mounted there.
 result<void> limit_cgroup_in(const std::string& hierarchy, const group_to_limit& what);

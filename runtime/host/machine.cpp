@@ -3,14 +3,16 @@
 #include "runtime/host/cgroup.hpp"
 #include "runtime/host/files.hpp"
 #include "runtime/host/resolv.hpp"
+#include "runtime/host/stocks.hpp"
 #include "runtime/host/volumes.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <filesystem>
 #include <fstream>
+#include <iostream>
 #include <sched.h>
 #include <sstream>
-#include <sys/statvfs.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
@@ -71,10 +73,28 @@ std::string os_name() {
   return "Linux";
 }
 
+result<void> remove_logs(const nameless_logs& of) {
+  if (of.root.empty())
+    return {};
+  std::error_code none;
+  for (const auto& link :
+       fs::directory_iterator(fs::path(of.root).parent_path() / "containers", none))
+    if (fs::read_symlink(link, none).string().find("_" + of.uid + "/") != std::string::npos)
+      fs::remove(link, none);
+  for (const auto& logs : fs::directory_iterator(of.root, none))
+    if (logs.path().string().ends_with("_" + of.uid))
+      return remove_directory(logs.path());
+  return {};
+}
+
 class real_host final : public host {
 public:
-  real_host(std::string data_dir, std::string resolv_conf)
-      : data_dir_(std::move(data_dir)), resolv_conf_(std::move(resolv_conf)) {}
+  real_host(std::string data_dir, std::string resolv_conf, pods_place pods)
+      : data_dir_(std::move(data_dir))
+      , resolv_conf_(std::move(resolv_conf))
+      , pods_(std::move(pods)) {
+    hold_pods(); // those that ran on while the node was away
+  }
 
   result<void> check(const net_check& what) override { return check_network(what); }
 
@@ -91,17 +111,35 @@ public:
       CHECK_RETURN(mount_subpath(one));
     for (const auto& group : what.groups)
       CHECK_RETURN(limit_cgroup(group));
+    if (!what.groups.empty() && !held_)
+      held_ = hold_pods(); // the runtime makes their group with the first sandbox
     return {};
   }
 
   result<void> clean(const remains& what) override {
-    for (const auto& directory : what.directories)
-      CHECK_RETURN(remove_directory(directory));
+    // A group that will not go is no reason to keep secrets mounted.
+    result<void> out;
     for (const auto& cgroup : what.cgroups)
-      CHECK_RETURN(runtime::remove_cgroup(cgroup));
+      if (auto gone = runtime::remove_cgroup(cgroup); !gone) {
+        kill_cgroup(cgroup); // what a killed runtime was just starting
+        out = gone;
+      }
     for (const auto& group : what.groups)
       CHECK_RETURN(limit_cgroup(group));
-    return {};
+    CHECK_RETURN(remove_logs(what.logs));
+    for (const auto& directory : what.directories)
+      CHECK_RETURN(remove_directory(directory));
+    return out;
+  }
+
+  std::vector<std::string> pods_in(const std::string& directory) override {
+    std::vector<std::string> out;
+    std::error_code none;
+    for (const auto& entry : fs::directory_iterator(directory, none))
+      if (auto name = entry.path().filename().string(); // not lost+found
+          name.find_first_not_of("0123456789abcdef-") == std::string::npos)
+        out.push_back(name);
+    return out;
   }
 
   result<machine_facts> facts() override {
@@ -122,13 +160,8 @@ public:
     out.swap = memory_line(memory, "SwapTotal") > 0;
     // Of the module br_netfilter: without it, or switched off, they do not.
     out.bridges_filtered = first_line("/proc/sys/net/bridge/bridge-nf-call-iptables") == "1";
-    struct statvfs disk {};
-    if (statvfs(data_dir_.c_str(), &disk) == 0) {
-      out.disk_bytes = disk.f_blocks * disk.f_frsize;
-      out.disk_available = disk.f_bavail * disk.f_frsize;
-      out.inodes = disk.f_files;
-      out.inodes_available = disk.f_favail;
-    }
+    take_stock(data_dir_, pods_.images, out);
+    out.pods_memory = pods_.memory ? pods_.memory() : 0;
     out.os_image = os_name();
     out.machine_id = first_line("/etc/machine-id");
     out.system_uuid = first_line("/sys/class/dmi/id/product_uuid");
@@ -163,8 +196,18 @@ public:
   }
 
 private:
+  /// The kernel may refuse while they use more: eviction sees to that.
+  bool hold_pods() const {
+    auto done = pods_.group.path.empty() ? result<void>{} : limit_cgroup(pods_.group);
+    if (!done)
+      std::cerr << "troupe: keep back what is reserved: " + done.error().message + "\n";
+    return done.has_value() && pods_.memory && pods_.memory() > 0;
+  }
+
   std::string data_dir_;
   std::string resolv_conf_;
+  pods_place pods_;
+  std::atomic<bool> held_ = false;
 };
 
 class simulated_host final : public host {
@@ -196,8 +239,8 @@ private:
 
 } // namespace
 
-std::shared_ptr<host> make_host(std::string data_dir, std::string resolv_conf) {
-  return std::make_shared<real_host>(std::move(data_dir), std::move(resolv_conf));
+std::shared_ptr<host> make_host(std::string data_dir, std::string resolv_conf, pods_place pods) {
+  return std::make_shared<real_host>(std::move(data_dir), std::move(resolv_conf), std::move(pods));
 }
 
 std::shared_ptr<host> make_simulated_host(machine_facts facts) {

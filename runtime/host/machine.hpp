@@ -9,6 +9,8 @@
 #include "runtime/stream/log_files.hpp"
 
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -30,6 +32,8 @@ struct directory_to_make {
   std::int64_t size_limit = 0; // of a tmpfs, bytes; 0: half of the machine's memory
   std::int64_t group = -1;     // owner group, with the set-group bit; -1: as it is
   bool volume = false;         // containers may change it: left alone once it is there
+  std::int64_t page_bytes = 0; // a hugetlbfs with pages of this size; 0: none
+  std::vector<std::string> layers{}; // directories shown as one, read-only, the top first
   bool operator==(const directory_to_make&) const = default;
 };
 /// A directory whose files follow a ConfigMap or Secret: all change at once, by one link, and only
@@ -49,13 +53,15 @@ struct subpath_to_mount {
   bool shared = false; // the node sees what a container mounts in it
   bool operator==(const subpath_to_mount&) const = default;
 };
-/// What a control group gets. 0: left as it is.
+/// What a control group gets. 0: left as it is; a limit of -1: none.
 struct group_to_limit {
   std::string path;
   std::int64_t cpu_shares = 0;
   std::int64_t cpu_quota = 0; // microseconds per 100 ms
   std::int64_t memory_bytes = 0;
   bool sum_of_parts = false; // as many shares as the groups below it have together
+  std::int64_t pids = 0;
+  std::map<std::string, std::int64_t> huge_pages{}; // bytes by the kernel's name of a size: "2MB"
   bool operator==(const group_to_limit&) const = default;
 };
 /// A path of the node that a pod mounts, and what must be there (hostPath's type).
@@ -76,12 +82,27 @@ struct preparation {
   bool operator==(const preparation&) const = default;
 };
 
-/// What a pod leaves behind.
+/// The logs of a pod whose name is not known.
+struct nameless_logs {
+  std::string root; // empty: none
+  std::string uid;
+  bool operator==(const nameless_logs&) const = default;
+};
+
+/// What a pod leaves behind. The directories go last, in their order.
 struct remains {
   std::vector<std::string> directories; // what is mounted below stays as it is elsewhere
   std::vector<std::string> cgroups;
   std::vector<group_to_limit> groups; // those above, afterwards
+  nameless_logs logs{};
   bool operator==(const remains&) const = default;
+};
+
+/// How much there is of something.
+struct stock {
+  std::uint64_t all = 0; // 0: not known
+  std::uint64_t available = 0;
+  bool operator==(const stock&) const = default;
 };
 
 /// What does not change while the kubelet runs, or only slowly.
@@ -103,6 +124,11 @@ struct machine_facts {
   bool swap = false;
   bool bridges_filtered = true; // packets between ports of a bridge pass the rules for IP packets
   runtime::dns_config dns;      // of resolv.conf
+  stock image_bytes{};          // where images and writable layers have a file system of their own
+  stock image_inodes{};
+  stock pids{};
+  std::uint64_t pods_memory = 0;                     // the working set of all pods, bytes
+  std::map<std::int64_t, std::int64_t> huge_pages{}; // bytes set aside, by the bytes of one page
   bool operator==(const machine_facts&) const = default;
 };
 
@@ -114,6 +140,8 @@ public:
   virtual result<void> prepare(const preparation& what) = 0;
   virtual result<void> clean(const remains& what) = 0;
   virtual result<machine_facts> facts() = 0;
+  /// The names in the directory that has one for each pod.
+  virtual std::vector<std::string> pods_in(const std::string& /*root*/) { return {}; }
   /// See runtime/stream/log_files.hpp.
   virtual result<std::vector<stream::rotated_log>>
   rotate_logs(const std::string& root, const std::vector<stream::writer>& running,
@@ -126,8 +154,16 @@ public:
   virtual result<std::string> last_words(const std::string& message, const std::string& log) = 0;
 };
 
+/// Where all pods together are.
+struct pods_place {
+  group_to_limit group{};                  // with what it is held to; no path: there is none
+  std::function<std::uint64_t()> memory{}; // its working set; may be null
+  std::string images{};                    // a directory; empty: on the disk of the data directory
+};
+
 /// This machine. Facts of disks are those of `data_dir`.
-std::shared_ptr<host> make_host(std::string data_dir, std::string resolv_conf);
+std::shared_ptr<host> make_host(std::string data_dir, std::string resolv_conf,
+                                pods_place pods = {});
 /// Prepares and cleans nothing; answers these facts.
 std::shared_ptr<host> make_simulated_host(machine_facts facts);
 

@@ -57,10 +57,12 @@ result<void> mount_node(const node_mounts& what) {
   CHECK_RETURN(make_mount_point("/var/lib/kubelet"));
   CHECK_RETURN(mount_at(kubelet.c_str(), "/var/lib/kubelet", nullptr, MS_BIND, nullptr));
   CHECK_RETURN(mount_at("none", "/var/lib/kubelet", nullptr, MS_SHARED, nullptr));
-  if (what.hide_unified && examine_machine().cgroups == cgroup_layout::hybrid
-      && umount2("/sys/fs/cgroup/unified", MNT_DETACH) != 0)
+  if (!what.hide_unified || examine_machine().cgroups != cgroup_layout::hybrid)
+    return {};
+  if (umount2("/sys/fs/cgroup/unified", MNT_DETACH) != 0)
     return system_failure("unmount /sys/fs/cgroup/unified", errno);
-  return {};
+  // crun still makes directories there, which would stay on the host.
+  return mount_at("tmpfs", "/sys/fs/cgroup/unified", "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755");
 }
 
 } // namespace troupe::runtime

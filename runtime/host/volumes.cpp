@@ -50,6 +50,12 @@ result<void> mount_memory(const directory_to_make& what) {
     options += ",gid=" + std::to_string(what.group);
   if (what.size_limit > 0)
     options += ",size=" + std::to_string(what.size_limit);
+  if (what.page_bytes > 0) {
+    options += ",pagesize=" + std::to_string(what.page_bytes);
+    if (::mount("none", what.path.c_str(), "hugetlbfs", 0, options.c_str()) != 0)
+      return system_failure("mount a hugetlbfs on " + what.path, errno);
+    return {};
+  }
   // Older kernels do not know how to keep it out of the swap.
   for (const auto& all : {options + ",noswap", options})
     if (::mount("tmpfs", what.path.c_str(), "tmpfs", 0, all.c_str()) == 0)
@@ -57,15 +63,32 @@ result<void> mount_memory(const directory_to_make& what) {
   return system_failure("mount a tmpfs on " + what.path, errno);
 }
 
+/// Named by descriptors: the options must fit one page, however many layers there are.
+result<void> mount_layers(const directory_to_make& what) {
+  std::vector<descriptor> held;
+  std::string options;
+  for (const auto& layer : what.layers) {
+    if (!held.emplace_back(open(layer.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC)))
+      return system_failure("open the layer " + layer, errno);
+    options += options.empty() ? "lowerdir=" : ":";
+    options += "/proc/self/fd/" + std::to_string(held.back().get());
+  }
+  constexpr auto flags = MS_RDONLY | MS_NOSUID | MS_NODEV;
+  if (::mount("overlay", what.path.c_str(), "overlay", flags, options.c_str()) != 0)
+    return system_failure("mount an image on " + what.path, errno);
+  return {};
+}
+
 /// It is seen whole or not at all, and what containers have changed since stays.
 result<void> make_volume(const directory_to_make& what) {
   std::error_code error;
-  if (what.memory) {
+  if (what.memory || what.page_bytes > 0 || !what.layers.empty()) {
     fs::create_directories(what.path, error);
     if (error)
       return system_failure("make " + what.path, error.value());
-    return is_mounted(what.path) || !fs::is_empty(what.path, error) ? result<void>()
-                                                                    : mount_memory(what);
+    if (is_mounted(what.path) || !fs::is_empty(what.path, error))
+      return {};
+    return what.layers.empty() ? mount_memory(what) : mount_layers(what);
   }
   if (fs::exists(what.path, error))
     return {};
@@ -194,11 +217,10 @@ result<void> link_tops(const std::string& volume, const std::set<std::string>& t
 /// Old versions go, but not while a container has mounted a part of one.
 void drop_versions(const std::string& volume, const std::string& but) {
   std::error_code error;
-  auto mounts = text_of("/proc/self/mountinfo");
   for (const auto& entry : fs::directory_iterator(volume, error)) {
     auto name = entry.path().filename().string();
     if (name.starts_with(version_prefix) && name != but
-        && mounts.find("/" + name + "/") == std::string::npos)
+        && text_of("/proc/self/mountinfo").find("/" + name + "/") == std::string::npos)
       fs::remove_all(entry.path(), error);
   }
 }

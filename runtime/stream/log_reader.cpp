@@ -100,10 +100,12 @@ private:
   }
 
   /// False: the reader wants no more.
-  bool drain() {
+  bool drain() { return (former_.get() < 0 || drain(former_)) && drain(file_); }
+
+  bool drain(const descriptor& file) {
     std::string bytes(piece, '\0');
     while (true) {
-      auto n = read(file_.get(), bytes.data(), bytes.size());
+      auto n = read(file.get(), bytes.data(), bytes.size());
       if (n < 0 && errno == EINTR)
         continue;
       if (n <= 0)
@@ -128,6 +130,7 @@ private:
     auto next = open(from_.path.c_str(), O_RDONLY | O_CLOEXEC);
     if (next < 0)
       return;
+    former_.reset(fcntl(file_.get(), F_DUPFD_CLOEXEC, 0));
     file_.reset(next);
     if (notify_.get() >= 0)
       inotify_add_watch(notify_.get(), from_.path.c_str(), IN_MODIFY);
@@ -146,6 +149,7 @@ private:
   const std::function<bool(std::string)>& take_;
   log_filter filter_;
   descriptor file_;
+  descriptor former_; // the runtime makes the next file before it has finished this one
   descriptor notify_;
 };
 

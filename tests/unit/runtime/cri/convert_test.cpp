@@ -1,5 +1,6 @@
 // What is said on the wire, and what is not when the runtime could not keep it.
 #include "runtime/cri/abilities.hpp"
+#include "runtime/cri/users.hpp"
 
 #include <doctest/doctest.h>
 
@@ -24,6 +25,35 @@ TEST_CASE("cri: who the processes are and what confines them") {
   CHECK(wired().apparmor().localhost_ref() == "mine");
   CHECK(wired().selinux_options().level() == "s0:c1");
   CHECK(wired().supplemental_groups_policy() == wire::Strict);
+}
+
+TEST_CASE("cri: no two sandboxes have the same users, also after a restart") {
+  wire::ListPodSandboxResponse all;
+  auto add = [&](std::uint32_t first) {
+    wire::PodSandboxConfig config;
+    shift_users(config, first);
+    *all.add_items()->mutable_labels() = config.labels();
+  };
+  id_ranges ranges;
+  auto one = ranges.take(all).value();
+  CHECK(ranges.take(all).value() == one + id_ranges::length); // neither is listed yet
+  add(one);
+  CHECK(id_ranges().take(all).value() != one);
+  for (std::uint32_t i = 0; i < id_ranges::count; ++i)
+    add(id_ranges::lowest + i * id_ranges::length);
+  CHECK_FALSE(ranges.take(all));
+}
+
+TEST_CASE("cri: a container has its sandbox's users, and its mounts are shifted") {
+  troupe::runtime::container_config config{.mounts = {{}, {.keeps_owners = true}}};
+  wire::CreateContainerRequest request;
+  *request.mutable_config() = to_wire(config);
+  shift_users(request, config.mounts, 70000);
+  const auto& made = request.config();
+  CHECK(made.linux().security_context().namespace_options().userns_options().gids(0).host_id()
+        == 70000);
+  CHECK(made.mounts(0).uid_mappings(0).host_id() == 70000);
+  CHECK(made.mounts(1).uid_mappings().empty());
 }
 
 TEST_CASE("cri: what a runtime cannot do is refused, not forgotten") {

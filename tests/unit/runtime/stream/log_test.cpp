@@ -160,6 +160,28 @@ TEST_CASE("log: following goes on across writes and rotation, until the containe
   CHECK(out == "one\ntwo\nthree\nfour\nfive\nsix\n");
 }
 
+TEST_CASE("log: what reaches a rotated file after the next was made is not missed") {
+  directory d;
+  d.append("0.log", three);
+  int asked = 0;
+  auto alive = [&] {
+    if (asked++ == 0) {
+      std::filesystem::rename(d.file("0.log"), d.file("0.log.1"));
+      d.append("0.log", "");
+      return true;
+    }
+    d.append("0.log.1", "2026-11-22T16:41:38Z stdout F four\n");
+    d.append("0.log", "2026-11-22T16:41:39Z stdout F five\n");
+    return false;
+  };
+  std::string out;
+  REQUIRE(read_log({d.file("0.log"), alive}, {.follow = true}, [&](const std::string& piece) {
+    out += piece;
+    return true;
+  }));
+  CHECK(out == "one\ntwo\nthree\nfour\nfive\n");
+}
+
 TEST_CASE("log: a reader that has enough stops the reading") {
   directory d;
   d.append("0.log", three);

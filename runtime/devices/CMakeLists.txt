@@ -1,0 +1,3 @@
+troupe_protocol(runtime_devices_proto device_plugin)
+troupe_module(runtime_devices SOURCES holdings.cpp plugin.cpp broker.cpp USES runtime_host)
+target_link_libraries(runtime_devices PRIVATE runtime_cri runtime_devices_proto nlohmann_json::nlohmann_json)
