@@ -80,4 +80,21 @@ amounts pod_amounts(const json& spec, const char* kind) {
   return out;
 }
 
+amounts held_amounts(const json& pod, const char* kind) {
+  auto out = pod_amounts(member(pod, "spec"), kind);
+  if (rules::number_of(member(pod, "metadata"), "generation").value_or(0) <= 1)
+    return out;
+  const auto& status = member(pod, "status");
+  auto in_force = member(pod, "spec");
+  in_force["resources"] = member(status, "resources");
+  for (auto [list, statuses] : {std::pair{"containers", "containerStatuses"},
+                                std::pair{"initContainers", "initContainerStatuses"}})
+    for (auto& c : in_force[list])
+      for (const auto& said : member(status, statuses))
+        if (member(said, "name") == member(c, "name"))
+          c["resources"] = member(said, "resources");
+  raise(out, pod_amounts(in_force, kind));
+  return out;
+}
+
 } // namespace troupe::admission

@@ -26,5 +26,7 @@ amounts container_amounts(const nlohmann::json& container, const char* kind);
 /// init containers (with the sidecars before it) where that is more; the pod's own amounts where it
 /// names them; and its overhead (of limits: only of what is limited).
 amounts pod_amounts(const nlohmann::json& spec, const char* kind);
+/// Likewise, but what a resize has not given back yet counts too.
+amounts held_amounts(const nlohmann::json& pod, const char* kind);
 
 } // namespace troupe::admission

@@ -176,10 +176,8 @@ amounts usage_of(const counted_kind& of, const json& object, instant now) {
     out = of_service(object);
   if (is(of, "persistentvolumeclaims"))
     out = of_claim(object);
-  if (is(of, "pods") && running(object, now)) {
-    const auto& spec = member(object, "spec");
-    out = compute_usage(pod_amounts(spec, "requests"), pod_amounts(spec, "limits"));
-  }
+  if (is(of, "pods") && running(object, now))
+    out = compute_usage(held_amounts(object, "requests"), held_amounts(object, "limits"));
   out[count_name(of)] = one;
   if (of.group.empty())
     for (const char* plain : {"configmaps", "secrets", "replicationcontrollers", "resourcequotas"})

@@ -1,6 +1,7 @@
 #include "actors/api/aggregation/aggregator.hpp"
 
 #include "actors/api/aggregation/condition.hpp"
+#include "actors/api/aggregation/described.hpp"
 #include "actors/api/aggregation/merge.hpp"
 #include "actors/api/pipeline/context.hpp"
 #include "actors/api/rules/checks.hpp"
@@ -11,6 +12,7 @@ namespace {
 
 constexpr duration look_every = 1s;   // at endpoints, and at servers that did not answer
 constexpr duration probe_every = 10s; // servers that did
+constexpr duration describe_every = 60s;
 constexpr duration probe_within = 5s;
 constexpr duration again_after = 200ms;
 
@@ -19,6 +21,9 @@ struct endpoint {
   outbound::route at;
   std::optional<result<std::string>> resources{}; // nothing: it has not yet
   std::optional<bool> has_openapi{};
+  shared_bytes described{}; // its part of OpenAPI v2
+  std::string tag{};        // the ETag of the whole
+  instant describe_at{};
   instant due{}; // of the next probe; max: one is under way
 };
 using endpoint_ptr = std::shared_ptr<endpoint>;
@@ -26,6 +31,7 @@ using endpoint_ptr = std::shared_ptr<endpoint>;
 struct service {
   std::vector<endpoint_ptr> endpoints;
   group_version_ptr listed; // null: it is local
+  revision settled{};       // of a local one whose status says so
 };
 
 struct aggregator_state {
@@ -42,7 +48,7 @@ std::string services_prefix() {
 void look(pointer self);
 
 void get(pointer self, const outbound::route& at, const std::string& target,
-         const http::client::done& then) {
+         const http::client::done& then, const std::string& unless_tag = {}) {
   const auto& with = self->state.with;
   auto what = read_for({"system:kube-aggregator", {"system:masters"}, {}}, target, with.proxies);
   auto back = [me = caf::actor_cast<aggregator_actor>(self), self,
@@ -54,6 +60,8 @@ void get(pointer self, const outbound::route& at, const std::string& target,
   };
   if (!what)
     return back(what.error());
+  if (!unless_tag.empty())
+    what->fields.add("If-None-Match", unless_tag);
   with.clients->send(at, std::move(*what), probe_within, back);
 }
 
@@ -65,9 +73,23 @@ result<std::string> resources_in(const result<http::response>& r) {
   return checked_resources(*r->body);
 }
 
-void probe(pointer self, const endpoint_ptr& e, const std::string& path) {
+void describe(pointer self, const endpoint_ptr& e, const group_version& of) {
+  auto take = [self, e, of](const result<http::response>& r) {
+    if (r ? r->code < 500 : r.error().reason == reason::too_large)
+      e->describe_at = self->now() + describe_every;
+    if (!r || r->code != 200)
+      return;
+    e->tag = r->fields.get("ETag");
+    if (auto part = described_part(*r->body, of.group, of.version); part && *part != *e->described)
+      e->described = share(std::move(*part));
+  };
+  get(self, e->at, "/openapi/v2", take, e->tag);
+}
+
+void probe(pointer self, const endpoint_ptr& e, const group_version& of) {
   e->due = instant::max();
-  get(self, e->at, path, [self, e, path](const result<http::response>& r) {
+  auto path = "/apis/" + of.group + "/" + of.version;
+  get(self, e->at, path, [self, e, of, path](const result<http::response>& r) {
     auto found = resources_in(r);
     e->due = self->now() + (found ? probe_every : look_every);
     if (found && !e->has_openapi)
@@ -75,6 +97,8 @@ void probe(pointer self, const endpoint_ptr& e, const std::string& path) {
         if (described || described.error().reason == reason::too_large)
           e->has_openapi = !described || described->code == 200;
       });
+    if (found && e->describe_at <= self->now())
+      describe(self, e, of);
     e->resources = std::move(found);
   });
 }
@@ -99,6 +123,7 @@ availability sum_up(const service& of, group_version& into) {
       into.routes.push_back(e->at);
       into.resources = **said;
       into.has_openapi = into.has_openapi || e->has_openapi == true;
+      into.described = into.described ? into.described : e->described;
       out = {true, "Passed", "all checks passed"};
     } else if (said && !out.holds) {
       out = {false, "FailedDiscoveryCheck",
@@ -119,12 +144,12 @@ availability follow_remote(pointer self, service& one, const nlohmann::json& spe
   set_endpoints(one, routes.value_or({}));
   for (const auto& e : one.endpoints)
     if (e->due <= self->now())
-      probe(self, e, "/apis/" + now.group + "/" + now.version);
+      probe(self, e, now);
   auto out = routes ? sum_up(one, now) : without_route(routes.error());
   now.trouble = out.message;
   auto facts = [](const group_version& g) {
     return std::tie(g.resources, g.routes, g.trouble, g.group_priority, g.version_priority,
-                    g.has_openapi);
+                    g.has_openapi, g.described);
   };
   if (!one.listed || facts(*one.listed) != facts(now))
     one.listed = std::make_shared<const group_version>(std::move(now));
@@ -146,16 +171,22 @@ void look_at(pointer self, const store::view& view) {
   std::vector<group_version_ptr> remote;
   view.scan({.prefix = services_prefix(), .from = {}, .limit = 0}, [&](const auto& record) {
     const std::string key{record->key};
-    const auto object = pipeline::read_tree(record->value);
     auto& one = self->state.all[key];
+    if (before[key].settled == record->modified) {
+      one.settled = record->modified;
+      return true;
+    }
+    const auto object = pipeline::read_tree(record->value);
     availability now{true, "Local", "Local APIServices are always available"};
     if (const auto& spec = rules::member(object, "spec"); is_remote(spec)) {
-      one = std::move(before[key]);
+      one = {std::move(before[key].endpoints), before[key].listed};
       now = follow_remote(self, one, spec, view);
       remote.push_back(one.listed);
     }
     if (auto write = status_write(*record, now, self->now()))
       write_if_leading(self, *write);
+    else if (!one.listed)
+      one.settled = record->modified;
     return true;
   });
   self->state.with.known->set(std::move(remote));
@@ -180,7 +211,8 @@ void subscribe(pointer self, duration after);
 /// Looks, and waits for a change or for the next look.
 void go_round(pointer self, std::uint64_t subscription) {
   look_then(self, [self, subscription] {
-    auto wait = self->state.all.empty() ? client::heartbeat : look_every;
+    auto rests = [](const auto& one) { return one.second.settled != revision{}; };
+    auto wait = std::ranges::all_of(self->state.all, rests) ? client::heartbeat : look_every;
     self
       ->ask(self->state.with.hub, storage::next_changes{subscription, wait},
             wait + client::call_deadline)

@@ -25,6 +25,7 @@ struct group_version {
   std::int64_t group_priority = 0;       // higher comes first
   std::int64_t version_priority = 0;
   bool has_openapi = false; // version 3
+  shared_bytes described{}; // its part of version 2 (described.hpp); null: none
 };
 using group_version_ptr = std::shared_ptr<const group_version>;
 

@@ -16,8 +16,13 @@ result<void> speak_for(http::fields& to, const api::user& who, const http::proxy
 /// A GET in JSON for `who`. Fails as speak_for().
 result<http::request> read_for(const api::user& who, std::string target,
                                const http::proxy_headers& by);
-/// Path and query of a get, a list or a document: `path` if the request has one.
-std::string target_of(const api::request& what);
+/// What a part of the cluster asks, as HTTP: a document, a read, a merge patch or a deletion. A
+/// watch goes on from the version in `options.next` and lasts 5 s. Fails as speak_for(), and with
+/// method_not_allowed for anything else.
+result<http::request> request_for(const api::request& what, const http::proxy_headers& by);
+/// What that part is told. A redirect is a failure, and so is metadata without a uid: it would be
+/// taken for that of another object.
+api::response answer_from(const http::response& said, const api::request& asked);
 
 /// What a client is told when the server cannot be asked.
 failure not_available(const group_version& of, const std::string& why);

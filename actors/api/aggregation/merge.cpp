@@ -1,5 +1,6 @@
 #include "actors/api/aggregation/merge.hpp"
 
+#include "actors/api/aggregation/described.hpp"
 #include "actors/api/pipeline/context.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "config/codec/json.hpp"
@@ -93,6 +94,8 @@ result<std::string> checked_resources(std::string_view body) {
 
 std::optional<std::string> merged(std::string_view path, std::string_view own,
                                   const std::vector<group_version_ptr>& all) {
+  if (path == "/openapi/v2")
+    return with_described(own, all);
   json document;
   for (const auto& one : all) {
     auto group_path = "/apis/" + one->group;

@@ -1,8 +1,12 @@
 #include "actors/api/auth/pod_references.hpp"
 
 #include "actors/api/auth/node_rules.hpp"
+#include "config/api/peek.hpp"
+#include "config/codec/json.hpp"
 
 #include <nlohmann/json.hpp>
+
+#include <array>
 
 namespace troupe::authz {
 namespace {
@@ -61,9 +65,37 @@ bool claims(const json& pod, const json& volume, text name) {
              && pod_name.get<std::string>() + "-" + own.get<std::string>() == name);
 }
 
-bool is_mirror(const json& pod) {
-  return !member(member(member(pod, "metadata"), "annotations"), "kubernetes.io/config.mirror")
-            .is_null();
+/// What a node asks for.
+struct wish {
+  text node;
+  reference what;
+  text name;
+};
+
+bool justifies(const store::record_ptr& pod, const wish& w) {
+  if (!is_bound(pod, w.node)
+      || api::peek_raw(pod->value, {"metadata", "annotations", "kubernetes.io/config.mirror"}))
+    return false;
+  if (w.what == reference::config_map && w.name == root_ca)
+    return true;
+  if (w.what == reference::account)
+    return api::peek_text(pod->value, {"spec", "serviceAccountName"}) == w.name;
+  auto name = text{pod->key}.substr(pod->key.rfind('/') + 1);
+  // The name of a generic ephemeral volume's claim begins with its pod's.
+  auto possible = (w.what == reference::claim && w.name.starts_with(name))
+                  || pod->value.find("\"" + std::string{w.name} + "\"") != text::npos;
+  if (!possible)
+    return false;
+  auto spec = codec::read_json(api::peek_raw(pod->value, {"spec"}).value_or("{}"));
+  return spec
+         && refers_to({{"metadata", {{"name", name}}}, {"spec", std::move(*spec)}}, w.what, w.name);
+}
+
+/// The name of the pod that justified such a wish last. It only says where to look first.
+std::string& likely_pod(text ns, const wish& w) {
+  thread_local std::array<std::string, 1024> names;
+  std::hash<text> hash;
+  return names[((hash(w.node) * 31 + hash(ns)) * 31 + hash(w.name)) % names.size()];
 }
 
 } // namespace
@@ -91,24 +123,18 @@ bool refers_to(const json& pod, reference what, text name) {
 }
 
 bool pods_refer(const store::view& view, text node, text ns, reference what, text name) {
-  auto everybodys = what == reference::config_map && name == root_ca;
-  // The name of a generic ephemeral volume's claim begins with its pod's.
-  auto derived = [&](text key) {
-    return what == reference::claim && name.starts_with(key.substr(key.rfind('/') + 1));
-  };
-  auto quoted = "\"" + std::string{name} + "\"";
+  wish w{.node = node, .what = what, .name = name};
+  auto pods = "/registry/core/pods/" + std::string{ns} + "/";
+  auto& likely = likely_pod(ns, w);
+  if (justifies(view.get(pods + likely), w))
+    return true;
   auto found = false;
-  view.scan({.prefix = "/registry/core/pods/" + std::string{ns} + "/", .from = {}, .limit = 0},
-            [&](const store::record_ptr& pod) {
-              auto possible =
-                everybodys || derived(pod->key) || pod->value.find(quoted) != std::string::npos;
-              if (!possible || !is_bound(pod, node))
-                return true;
-              auto tree = json::parse(pod->value, nullptr, false);
-              found =
-                tree.is_object() && !is_mirror(tree) && (everybodys || refers_to(tree, what, name));
-              return !found;
-            });
+  view.scan({.prefix = pods, .from = {}, .limit = 0}, [&](const store::record_ptr& pod) {
+    found = justifies(pod, w);
+    if (found)
+      likely = text{pod->key}.substr(pods.size());
+    return !found;
+  });
   return found;
 }
 

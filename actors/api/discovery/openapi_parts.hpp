@@ -1,4 +1,4 @@
-// The parts of OpenAPI documents. For the sources of this folder only.
+// The parts of OpenAPI documents. For the sources of this folder, and for merging.
 #pragma once
 
 #include "actors/api/discovery/discovery.hpp"

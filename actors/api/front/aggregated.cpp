@@ -12,12 +12,26 @@
 namespace troupe::front {
 namespace {
 
+/// Versions and continue tokens are the other server's: here they would be unknown, or too new.
+std::string without_positions(std::string_view target) {
+  std::string out{target.substr(0, target.find('?'))};
+  char mark = '?';
+  for (auto at = out.size(); at < target.size();) {
+    auto option = target.substr(at + 1, target.substr(at + 1).find('&'));
+    at += option.size() + 1;
+    auto name = option.substr(0, option.find('='));
+    if (!name.starts_with("resourceVersion") && name != "continue" && name != "sendInitialEvents")
+      out.append(1, std::exchange(mark, '&')).append(option);
+  }
+  return out;
+}
+
 /// What is to be authorized. Bodies and media types are the other server's business.
 result<api::request> to_be_judged(const http::request& what, const api::user& who) {
   OR_RETURN(auto target, http::parse_target(what.target));
   if (std::ranges::count(target.segments, "..") > 0)
     return pipeline::bad_request("\"..\" cannot be a part of a path");
-  http::request bare{.method = what.method, .target = what.target};
+  http::request bare{.method = what.method, .target = without_positions(what.target)};
   if (what.method == "PATCH")
     bare.fields.add("Content-Type", "application/apply-patch+yaml"); // takes every option
   OR_RETURN(auto out, http::to_api(std::move(bare)));

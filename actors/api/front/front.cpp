@@ -1,5 +1,6 @@
 #include "actors/api/front/front.hpp"
 
+#include "actors/api/auth/authorize.hpp"
 #include "actors/api/front/health.hpp"
 #include "actors/api/front/reply.hpp"
 #include "actors/api/front/state.hpp"
@@ -9,6 +10,7 @@
 #include "actors/api/pipeline/change.hpp"
 #include "actors/api/pipeline/pipeline.hpp"
 #include "actors/kernel/trace/asker.hpp"
+#include "config/bootstrap/flow.hpp"
 
 #include <algorithm>
 
@@ -23,11 +25,35 @@ bool in_group(const api::user& who, std::string_view group) {
   return std::find(who.groups.begin(), who.groups.end(), group) != who.groups.end();
 }
 
+using health_reply = std::function<void(http::response)>;
+
+/// A new cluster is healthy once the last of its default objects is there: envtest begins then.
+void check_founded(pointer self, const health_question& q, const health_reply& to) {
+  api::request last;
+  last.verb = api::verb::get;
+  last.group = "scheduling.k8s.io";
+  last.version = "v1";
+  last.resource = "priorityclasses";
+  last.name = bootstrap::priority_classes().back().at("metadata").value("name", "");
+  last.options.version = revision{}; // needs no leader
+  last.from = authz::internal_user("health");
+  self->ask(self->state.worker(), client::call{std::move(last)}, client::call_deadline)
+    .then([self, q, to](const result<client::called>& r) {
+      self->state.founded |= r && r->answer.code == 200;
+      std::vector<health_check> found{{.name = "ping"}};
+      if (!self->state.founded)
+        found.push_back({.name = "bootstrap", .why = "the default objects are not there yet"});
+      to(health_answer(q, found));
+    });
+}
+
 /// Ready: the replica knows a leader, so that it can be read from; a full disk is only told, as
 /// long as what is committed finds room in memory.
-void serve_health(pointer self, const health_question& q, const http::responder& to) {
+void serve_health(pointer self, const health_question& q, const health_reply& to) {
+  if (q.of == "healthz" && q.only.empty() && !self->state.founded)
+    return check_founded(self, q, to);
   if (!q.looks_further())
-    return to.answer(health_answer(q, {{.name = "ping"}}));
+    return to(health_answer(q, {{.name = "ping"}}));
   auto disk = self->state.with.disk ? self->state.with.disk() : disk_condition{};
   health_check its_disk{.name = "disk"};
   (disk.ready ? its_disk.warning : its_disk.why) = disk.warning;
@@ -36,7 +62,7 @@ void serve_health(pointer self, const health_question& q, const http::responder&
       health_check store{.name = "store"};
       if (!l || l->leader == member_id{})
         store.why = l ? "no leader is known" : l.error().message;
-      to.answer(health_answer(q, {{.name = "ping"}, store, its_disk}));
+      to(health_answer(q, {{.name = "ping"}, store, its_disk}));
     });
 }
 
@@ -116,15 +142,25 @@ bool serve_health(pointer self, const http::request& what, const api::user& who,
   if (!q)
     return false;
   auto shown = http::credentials_of(what);
+  // By this question clients learn that flows are kept apart, and stop throttling themselves.
+  auto wants_flow = what.method == "HEAD" && q->only == "ping";
   if (!shown) {
     to.answer(http::failure_response(shown.error()));
-  } else if (shown->token.empty()) {
-    serve_health(self, *q, to);
+  } else if (shown->token.empty() && !wants_flow) {
+    serve_health(self, *q, [to](http::response said) { to.answer(std::move(said)); });
   } else {
-    judge_path(self, path_request(what, who, std::move(*shown)), [=](const auto& r) {
-      if (r && r->answer.code == 401)
-        return to.answer(http::to_http(r->answer));
-      serve_health(self, *q, to);
+    auto asks = path_request(what, who, std::move(*shown));
+    asks.method = "get"; // which everybody may
+    judge_path(self, std::move(asks), [=](const auto& r) {
+      auto judged = r ? http::to_http(r->answer) : http::response{};
+      if (judged.code == 401)
+        return to.answer(std::move(judged));
+      serve_health(self, *q, [to, judged](http::response said) {
+        for (const auto& [name, value] : judged.fields)
+          if (name.starts_with("X-Kubernetes-PF-"))
+            said.fields.add(name, value);
+        to.answer(std::move(said));
+      });
     });
   }
   return true;

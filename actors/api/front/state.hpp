@@ -14,6 +14,7 @@ struct front_state {
   std::size_t next = 0; // worker for the next request
   random_source random{0};
   encoded_events encoded; // for all watches
+  bool founded = false;   // the cluster's default objects were seen
 
   const client::api_actor& worker() { return with.workers[next++ % with.workers.size()]; }
 };

@@ -10,6 +10,7 @@
 #include "actors/api/front/state.hpp"
 #include "actors/api/http/mapping.hpp"
 #include "actors/api/pipeline/answer.hpp"
+#include "config/schema/sharing.hpp"
 
 namespace troupe::front {
 
@@ -91,6 +92,16 @@ void pull(pointer self, const watching_ptr& w) {
     });
 }
 
+/// With the warning of a deprecated version.
+http::fields head_for(const schema::resource& of, const api::wanted& answer) {
+  auto out = http::watch_head(answer);
+  if (!of.warning.empty()) {
+    auto warned = http::to_http({.warnings = {std::string{of.warning}}});
+    out.add("Warning", std::string{warned.fields.get("Warning")});
+  }
+  return out;
+}
+
 } // namespace
 
 void go_on(pointer self, const watching_ptr& w) {
@@ -130,14 +141,14 @@ void serve_watch(pointer self, api::request what, const observed_ptr& seen, http
       }
       auto w = std::make_shared<watching>(watching{.worker = worker,
                                                    .stream = opened->stream,
-                                                   .out = to.begin(200, http::watch_head(answer)),
+                                                   .out = to.begin(200, head_for(*of, answer)),
                                                    .seen = seen,
                                                    .form = {},
                                                    .news = {},
                                                    .piece = {},
                                                    .last_bookmark = self->now()});
       seen->started(200);
-      w->form.held = now.catalog;
+      w->form.held = schema::catalog_for(*of, now.catalog);
       w->form.of = of;
       w->form.definition = now.since;
       w->form.answer = answer;

@@ -12,6 +12,7 @@ namespace {
 // Of one path of one server: what hangs there holds up no other.
 constexpr std::size_t webhook_connections = 128;
 constexpr std::size_t api_connections = 1000; // each watch is one
+constexpr std::size_t largest_api_answer = 32U << 20; // bytes: OpenAPI, and lists without pages
 constexpr std::size_t most_waiting = 512;
 constexpr duration forgotten_after = 2min;
 
@@ -54,13 +55,13 @@ result<std::shared_ptr<clients::entry>> clients::make(const route& where) {
   if (!threads_)
     threads_ = std::make_shared<io::threads>(1);
   auto out = std::make_shared<entry>();
-  http::client_settings set{.host = where.host,
-                            .port = where.port,
-                            .server_name = where.server_name,
-                            .max_connections =
-                              where.as_proxy ? api_connections : webhook_connections,
-                            .max_waiting = most_waiting,
-                            .max_answer = codec::max_body_bytes};
+  http::client_settings set{
+    .host = where.host,
+    .port = where.port,
+    .server_name = where.server_name,
+    .max_connections = where.as_proxy ? api_connections : webhook_connections,
+    .max_waiting = most_waiting,
+    .max_answer = where.as_proxy ? largest_api_answer : codec::max_body_bytes};
   if (!where.kubelet.empty()) {
     pki::tls_options own{.ca_pem = with_.cluster_ca};
     show(own, with_.to_kubelets());

@@ -116,6 +116,9 @@ result<std::vector<route>> locate(const json& server, const store::view& view) {
   if (url.port != 443)
     out.authority += ":" + std::to_string(url.port);
   out.path = url.path.empty() ? "/" : url.path;
+  // envtest writes "//validate", which Go's servers answer with a redirect
+  auto doubled = std::ranges::unique(out.path, [](char a, char b) { return a == '/' && b == '/'; });
+  out.path.erase(doubled.begin(), doubled.end());
   return std::vector{std::move(out)};
 }
 

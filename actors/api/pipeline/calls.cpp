@@ -3,6 +3,8 @@
 #include "actors/api/rules/checks.hpp"
 #include "config/codec/json.hpp"
 
+#include <algorithm>
+
 namespace troupe::pipeline {
 
 std::string call::review(std::string uid) {
@@ -44,10 +46,14 @@ void call::hear(const result<std::string_view>& body) {
 
 void outcalls::begin_run() {
   earlier_ = std::exchange(used_, {});
+  hoped_.clear();
   failed_.reset();
 }
 
 std::vector<call_ptr> outcalls::ask(std::vector<question> all) {
+  if (all.empty())
+    return {};
+  hoped_.clear(); // a second want of answers cannot be made good
   if (waits() || failed_)
     return {};
   std::vector<call_ptr> out;
@@ -60,13 +66,26 @@ std::vector<call_ptr> outcalls::ask(std::vector<question> all) {
     }
     const auto& made = open_.emplace_back(std::make_shared<call>(std::move(one)));
     used_.emplace(key{made->asked().whom, made->asked().request}, made);
+    out.push_back(made);
   }
-  if (waits())
-    out.clear();
-  return out;
+  if (!waits())
+    return out;
+  if (std::ranges::all_of(out, [](const call_ptr& c) { return c->asked().changes_nothing; }))
+    hoped_ = std::move(out);
+  return {};
+}
+
+std::optional<step> outcalls::take_confirmed() {
+  auto as_hoped = [](const call_ptr& c) {
+    return c->said() && c->asked().changes_nothing(*c->said());
+  };
+  if (!std::ranges::all_of(hoped_, as_hoped))
+    put_by_.reset();
+  return std::exchange(put_by_, std::nullopt);
 }
 
 void outcalls::fail(failure why) {
+  hoped_.clear();
   if (!failed_ && !waits())
     failed_ = std::move(why);
 }

@@ -5,6 +5,7 @@
 //     c->hear(post(c->review(uid)));        // ... and then prepare() again
 #pragma once
 
+#include "actors/api/pipeline/pipeline.hpp"
 #include "config/base/clock.hpp"
 #include "config/base/result.hpp"
 
@@ -26,6 +27,8 @@ struct question {
   std::string api_version; // of the review
   std::string kind;
   std::string request; // a JSON object with one member at least
+  /// Whether a `response` is as good as not having asked. Null: none is.
+  bool (*changes_nothing)(const nlohmann::json&) = nullptr;
 };
 
 /// One question and its answer.
@@ -62,6 +65,13 @@ public:
   /// Those to be made, in any order or at once. Each must hear() before the next run.
   std::vector<call_ptr> take_open() { return std::exchange(open_, {}); }
 
+  /// Whether this run may go on as if the missing answers changed nothing.
+  bool hopes() const { return !hoped_.empty(); }
+  /// What such a run came to.
+  void put_by(step outcome) { put_by_ = std::move(outcome); }
+  /// That, once, if all answers were as hoped: another run would come to the same.
+  std::optional<step> take_confirmed();
+
   /// Ends this run with a failure, from where none can be returned. The first counts.
   void fail(failure why);
   const std::optional<failure>& failed() const { return failed_; }
@@ -71,6 +81,8 @@ private:
   std::map<key, call_ptr> used_;                             // by this run
   std::map<key, call_ptr> earlier_;
   std::vector<call_ptr> open_;
+  std::vector<call_ptr> hoped_;
+  std::optional<step> put_by_;
   std::optional<failure> failed_;
 };
 

@@ -50,6 +50,18 @@ void note_gates(const context& c, json& tree) {
                 c.env.now);
 }
 
+/// An APIService that names no other server is available from the start.
+void note_local(const context& c, json& tree) {
+  if (c.of.group != "apiregistration.k8s.io" || rules::member(tree, "spec").contains("service"))
+    return;
+  set_condition(tree,
+                {{"type", "Available"},
+                 {"status", "True"},
+                 {"reason", "Local"},
+                 {"message", "Local APIServices are always available"}},
+                c.env.now);
+}
+
 /// What only the server may say about a new object.
 void set_system_fields(context& c, json& tree) {
   auto& meta = tree["metadata"];
@@ -71,6 +83,7 @@ void set_system_fields(context& c, json& tree) {
   if (is_signing_request(c.of))
     stamp_requester(c, tree);
   note_gates(c, tree);
+  note_local(c, tree);
 }
 
 } // namespace

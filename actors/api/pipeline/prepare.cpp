@@ -188,6 +188,8 @@ step prepare(const api::request& r, const store::view& view, const environment& 
     with_calls.calls = &none;
     return prepare(r, view, with_calls);
   }
+  if (auto confirmed = env.calls->take_confirmed())
+    return std::move(*confirmed);
   env.calls->begin_run();
   auto out = [&]() -> result<step> {
     try {
@@ -198,8 +200,11 @@ step prepare(const api::request& r, const store::view& view, const environment& 
                      .message = std::string{"preparing the request: "} + e.what()};
     }
   }();
-  if (env.calls->waits())
+  if (env.calls->waits()) {
+    if (out && env.calls->hopes())
+      env.calls->put_by(std::move(*out));
     return need_calls{};
+  }
   if (const auto& why = env.calls->failed())
     out = *why;
   if (out)

@@ -9,6 +9,7 @@
 #include "actors/api/pipeline/managed_fields.hpp"
 #include "actors/api/pipeline/odd.hpp"
 #include "actors/api/pipeline/signing_requests.hpp"
+#include "actors/api/pipeline/spelling.hpp"
 #include "actors/api/pipeline/strategy.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "actors/api/rules/rules.hpp"
@@ -55,6 +56,8 @@ void confine(const context& c, json& tree, const json& old) {
   tree = old;
   if (name == "status") {
     copy_member(tree, wanted, "status");
+    if (c.of.group == "apps" || c.of.group == "batch" || c.of.qualified() == "services")
+      copy_member(tree["metadata"], wanted["metadata"], "annotations");
     if (c.of.group.empty() && (c.of.plural == "nodes" || c.of.plural == "pods"))
       for (const char* key : {"labels", "annotations"})
         copy_member(tree["metadata"], wanted["metadata"], key);
@@ -69,6 +72,7 @@ void confine(const context& c, json& tree, const json& old) {
   } else if (name == "ephemeralcontainers") {
     copy_member(tree["spec"], *spec, "ephemeralContainers");
   } else if (name == "resize") {
+    copy_member(tree["spec"], *spec, "resources");
     for (const char* list : {"containers", "initContainers"})
       copy_resources(tree["spec"], *spec, list);
   }
@@ -80,7 +84,7 @@ void count_generation(const context& c, json& tree, const json& old) {
     return;
   copy_member(tree["metadata"], old.at("metadata"), "generation");
   // Kubernetes counts a Deployment's annotations; what its controller notes there is nobody's wish
-  auto noted = c.of.group == "apps" && c.of.plural == "deployments" && !c.request.fence
+  auto noted = c.of.group == "apps" && c.of.plural == "deployments" && !c.request.fence && !c.sub
                && rules::member(tree["metadata"], "annotations")
                     != rules::member(old["metadata"], "annotations");
   if (noted || spec_changed(c, tree, old))
@@ -161,12 +165,14 @@ result<step> replace_object(context& c, const found& old, replacement with) {
   confine(c, tree, old.tree);
   keep_allocations(c, tree, old.tree);
   fill_in(c, tree);
+  keep_spelling(c.of, tree, old.tree);
   keep_system_fields(c, tree, old.tree);
   auto owners = with.owners ? apply::to_text(*with.owners)
                             : record_change(c, sent, old.owners, &old.tree, tree);
   CHECK_RETURN(mutate(c, admission::operation::update, tree, &old.tree, w.what));
   if (c.adopted) {
     confine(c, tree, old.tree);
+    keep_spelling(c.of, tree, old.tree);
     count_generation(c, tree, old.tree);
   }
   CHECK_RETURN(validate(c, tree, &old.tree));

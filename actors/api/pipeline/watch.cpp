@@ -5,6 +5,7 @@
 #include "actors/api/pipeline/definitions.hpp"
 #include "actors/api/pipeline/list.hpp"
 #include "config/codec/protobuf.hpp"
+#include "config/schema/sharing.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -161,7 +162,7 @@ std::string encode_event(const api::event& e, const watch_plan& plan, instant no
 result<step> plan_watch(context& c) {
   const auto& o = c.request.options;
   OR_RETURN(auto chosen, selection_of(c));
-  watch_plan plan{.held = c.env.catalog,
+  watch_plan plan{.held = schema::catalog_for(c.of, c.env.catalog),
                   .of = &c.of,
                   .definition = c.definition,
                   .prefix = c.prefix(),

@@ -27,6 +27,37 @@ void check_compiles(const policy_expression& one, field_errors& out) {
     out.invalid(one.at, one.source, one.made.error().message);
 }
 
+/// Refuses the expressions of one object that no request could get through.
+class budget_check {
+public:
+  /// What the stored object has may stay.
+  void spare(const policy_expression& stored) { spared_.insert(stored.source); }
+
+  void check(const policy_expression& one, field_errors& out) {
+    if (one.made && !spared_.contains(one.source)
+        && one.made->least_cost(run_) > cel::cost_of_one_call)
+      out.forbidden(one.at, "cost exceeds budget of " + std::to_string(cel::cost_of_one_call)
+                              + " for every request (try shorter lists, fewer nested loops, or at "
+                                "most two authorizer checks)");
+  }
+
+private:
+  std::set<std::string> spared_;
+  cel::evaluation run_; // its limits bound the time for all of them
+};
+
+void check_policy_expressions(const json& spec, const json* old, field_errors& out) {
+  budget_check budget;
+  const auto stored = old ? compile_policy(member(*old, "spec")) : policy_programs{};
+  for (const auto* one : stored.all())
+    budget.spare(*one);
+  const auto programs = compile_policy(spec);
+  for (const auto* one : programs.all()) {
+    check_compiles(*one, out);
+    budget.check(*one, out);
+  }
+}
+
 void check_entry_names(const json& list, const char* key, form_check form, std::size_t most,
                        const field_path& at, field_errors& out) {
   if (list.size() > most)
@@ -129,11 +160,8 @@ void check_admission_policy(const json& tree, const json* old, field_errors& out
   check_entry_names(variables, "name", cel_identifier, most_variables, spec_path / "variables",
                     out);
   (mutating ? check_mutations : check_validations)(spec, out);
-  if (variables.size() > most_variables)
-    return;
-  const auto programs = compile_policy(spec);
-  for (const auto* one : programs.broken())
-    check_compiles(*one, out);
+  if (variables.size() <= most_variables)
+    check_policy_expressions(spec, old, out);
 }
 
 void check_policy_binding(const json& tree, const json* old, field_errors& out) {
@@ -151,10 +179,23 @@ void check_policy_binding(const json& tree, const json* old, field_errors& out) 
                              out);
 }
 
-void check_match_conditions(const json& list, const field_path& at, field_errors& out) {
-  check_entry_names(list, "name", qualified_name, most_conditions, at, out);
-  for (const auto& one : compile_conditions(list, at))
-    check_compiles(one, out);
+void check_match_conditions(const json& tree, const json* old, field_errors& out) {
+  const field_path hooks{"webhooks"};
+  budget_check budget;
+  if (old)
+    for (const auto& hook : member(*old, "webhooks"))
+      for (const auto& one : compile_conditions(member(hook, "matchConditions"), hooks))
+        budget.spare(one);
+  std::size_t index = 0;
+  for (const auto& hook : member(tree, "webhooks")) {
+    const auto& list = member(hook, "matchConditions");
+    const auto at = hooks[index++] / "matchConditions";
+    check_entry_names(list, "name", qualified_name, most_conditions, at, out);
+    for (const auto& one : compile_conditions(list, at)) {
+      check_compiles(one, out);
+      budget.check(one, out);
+    }
+  }
 }
 
 } // namespace troupe::rules

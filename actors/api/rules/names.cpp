@@ -1,6 +1,7 @@
 #include "actors/api/rules/names.hpp"
 
 #include "config/batch/cron.hpp"
+#include "config/schema/name_forms.hpp"
 
 #include <algorithm>
 #include <arpa/inet.h>
@@ -14,38 +15,10 @@ namespace {
 
 using text = std::string_view;
 
-bool lower(char c) { return c >= 'a' && c <= 'z'; }
-bool digit(char c) { return c >= '0' && c <= '9'; }
-bool alnum(char c) { return lower(c) || digit(c) || (c >= 'A' && c <= 'Z'); }
-bool lower_alnum(char c) { return lower(c) || digit(c); }
-
-std::string longer_than(std::size_t most) {
-  return "must be no more than " + std::to_string(most) + " bytes";
-}
-
-/// Lower-case alphanumeric at both ends, also '-' between.
-bool label_form(text s) {
-  return !s.empty() && lower_alnum(s.front()) && lower_alnum(s.back())
-         && std::all_of(s.begin(), s.end(), [](char c) { return lower_alnum(c) || c == '-'; });
-}
-
-bool subdomain_form(text s) {
-  while (true) {
-    auto dot = s.find('.');
-    if (!label_form(s.substr(0, dot)))
-      return false;
-    if (dot == s.npos)
-      return true;
-    s.remove_prefix(dot + 1);
-  }
-}
-
-/// The form of label values and of the name part of keys.
-bool name_form(text s) {
-  return !s.empty() && alnum(s.front()) && alnum(s.back())
-         && std::all_of(s.begin(), s.end(),
-                        [](char c) { return alnum(c) || c == '-' || c == '_' || c == '.'; });
-}
+using schema::alnum;
+using schema::longer_than;
+using schema::lower;
+using schema::lower_alnum;
 
 bool number_within(text s, int low, int high) {
   int value = 0;
@@ -55,41 +28,11 @@ bool number_within(text s, int low, int high) {
 
 } // namespace
 
-std::string dns_label(text s) {
-  if (s.size() > 63)
-    return longer_than(63);
-  if (label_form(s))
-    return {};
-  return "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', "
-         "and must "
-         "start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used "
-         "for "
-         "validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')";
-}
+std::string dns_label(text s) { return schema::dns_label(s); }
 
-std::string dns_subdomain(text s) {
-  if (s.size() > 253)
-    return longer_than(253);
-  if (subdomain_form(s))
-    return {};
-  return "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' "
-         "or '.', and "
-         "must start and end with an alphanumeric character (e.g. 'example.com', regex used for "
-         "validation is "
-         "'[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')";
-}
+std::string dns_subdomain(text s) { return schema::dns_subdomain(s); }
 
-std::string dns_1035_label(text s) {
-  if (s.size() > 63)
-    return longer_than(63);
-  if (label_form(s) && lower(s.front()))
-    return {};
-  return "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with "
-         "an "
-         "alphabetic character, and end with an alphanumeric character (e.g. 'my-name',  or "
-         "'abc-123', regex "
-         "used for validation is '[a-z]([-a-z0-9]*[a-z0-9])?')";
-}
+std::string dns_1035_label(text s) { return schema::dns_1035_label(s); }
 
 std::string path_segment(text s) {
   if (s == "." || s == "..")
@@ -101,27 +44,7 @@ std::string path_segment(text s) {
   return s.size() > 253 ? longer_than(253) : std::string{};
 }
 
-std::string qualified_name(text s) {
-  constexpr auto form =
-    "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with "
-    "an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used "
-    "for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')";
-  auto slash = s.find('/');
-  if (slash != s.npos && s.find('/', slash + 1) != s.npos)
-    return std::string{"a qualified name "} + form
-           + " with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')";
-  auto name = slash == s.npos ? s : s.substr(slash + 1);
-  if (slash == 0)
-    return "prefix part must be non-empty";
-  if (slash != s.npos)
-    if (auto why = dns_subdomain(s.substr(0, slash)); !why.empty())
-      return "prefix part " + why;
-  if (name.empty())
-    return "name part must be non-empty";
-  if (name.size() > 63)
-    return "name part " + longer_than(63);
-  return name_form(name) ? std::string{} : std::string{"name part "} + form;
-}
+std::string qualified_name(text s) { return schema::qualified_name(s); }
 
 std::string sysctl_name(text s) {
   auto segment = [](text part) {
@@ -142,17 +65,7 @@ std::string sysctl_name(text s) {
                 "([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?";
 }
 
-std::string label_value(text s) {
-  if (s.size() > 63)
-    return longer_than(63);
-  if (s.empty() || name_form(s))
-    return {};
-  return "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or "
-         "'.', and "
-         "must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or "
-         "'12345', "
-         "regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')";
-}
+std::string label_value(text s) { return schema::label_value(s); }
 
 std::string port_name(text s) {
   if (s.size() > 15)

@@ -101,7 +101,7 @@ void check_backend(const json& backend, const field_path& at, field_errors& out)
                                            : "resource or service backend is required");
   if (!service.is_object())
     return;
-  check_name(service, "name", dns_1035_label, at / "service", out);
+  check_name(service, "name", dns_label, at / "service", out);
   const auto& port = member(service, "port");
   if (text_of(port, "name").empty() && !number_of(port, "number"))
     out.required(at / "service" / "port", "port name or number is required");
@@ -177,8 +177,8 @@ void check_service(const json& tree, const json* old, field_errors& out) {
   for (std::size_t i = 0; i < external.size(); ++i)
     if (auto why = ip_address(external[i].get<std::string>()); !why.empty())
       out.invalid((spec_path / "externalIPs")[i], external[i], why);
-  if (spec.contains("externalTrafficPolicy") && type != "NodePort" && type != "LoadBalancer"
-      && external.empty())
+  if (!text_of(spec, "externalTrafficPolicy").empty() && type != "NodePort"
+      && type != "LoadBalancer" && external.empty())
     out.invalid(spec_path / "externalTrafficPolicy", spec["externalTrafficPolicy"],
                 "may only be set for externally-accessible services");
   const auto& affinity =

@@ -1,6 +1,7 @@
 // Defaults of pods and of templates.
 #include "actors/api/rules/checks.hpp"
 #include "actors/api/rules/defaults.hpp"
+#include "actors/api/rules/pod_running.hpp"
 #include "config/api/quantity.hpp"
 
 #include <algorithm>
@@ -77,31 +78,6 @@ amounts sum(const json& spec) {
     for (const auto& container : member(spec, list))
       add_part(member(container, "resources"), out);
   return out;
-}
-
-/// What all containers of a pod need at once. Those that start it run one after the other, beside
-/// the ones among them that stay.
-std::optional<api::quantity> needed(const json& spec, const std::string& name) {
-  auto named = false;
-  auto amount = [&](const json& container) {
-    auto text = text_of(member(member(container, "resources"), "requests"), name);
-    auto q = text.empty() ? result<api::quantity>{failure{}} : api::quantity::parse(text);
-    named = named || q;
-    return q ? *q : api::quantity{};
-  };
-  api::quantity staying;
-  api::quantity starting;
-  for (const auto& container : member(spec, "initContainers")) {
-    auto own = amount(container);
-    if (text_of(container, "restartPolicy") == "Always")
-      staying += own;
-    starting =
-      std::max(starting, text_of(container, "restartPolicy") == "Always" ? staying : staying + own);
-  }
-  auto running = staying;
-  for (const auto& container : member(spec, "containers"))
-    running += amount(container);
-  return named ? std::optional{std::max(running, starting)} : std::nullopt;
 }
 
 /// A pod with limits as a whole asks for what its containers ask for together, or for its limits.

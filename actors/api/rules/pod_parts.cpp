@@ -2,6 +2,7 @@
 #include "actors/api/rules/defaults.hpp"
 #include "actors/api/rules/kinds.hpp"
 #include "actors/api/rules/names.hpp"
+#include "actors/api/rules/pod_running.hpp"
 
 #include <algorithm>
 #include <array>
@@ -24,14 +25,25 @@ bool is_mirror(const json& pod) {
 
 // -- status
 
+bool may_start_over(const json& spec) {
+  for (const char* list : {"containers", "initContainers"})
+    for (const auto& container : member(spec, list))
+      for (const auto& one : member(container, "restartPolicyRules"))
+        if (text_of(one, "action") == "RestartAllContainers")
+          return true;
+  return false;
+}
+
 /// Whether a container that ended with this code may run again. Ephemeral ones never do; those with
 /// rules of their own for it are the node's business.
 bool runs_again(const json& spec, const json& status, std::string_view list, std::int64_t code) {
   if (list == "ephemeralContainers")
     return false;
+  if (may_start_over(spec))
+    return true;
   auto policy = text_of(spec, "restartPolicy");
   if (const auto* of = named(member(spec, std::string{list}), text_of(status, "name"))) {
-    if (!member(*of, "restartPolicyRules").empty())
+    if (!member(*of, "restartPolicyRules").empty() || !member(*of, "resizePolicy").empty())
       return true;
     if (auto own = text_of(*of, "restartPolicy"); !own.empty())
       policy = own;
@@ -111,6 +123,11 @@ json with_old_amounts(json container, const json& before) {
   return container;
 }
 
+/// Of a container or a pod: more of its resources than cpu and memory.
+bool changes_more(const json& now, const json& was) {
+  return with_old_amounts(now, was)["resources"] != with_old_amounts(was, was)["resources"];
+}
+
 void check_resized(const json& now, const json& was, const field_path& at, field_errors& out) {
   for (const char* side : sides) {
     const auto& before = member(member(was, "resources"), side);
@@ -132,8 +149,10 @@ void check_resize(const json& tree, const json& old, field_errors& out) {
   const auto& was = member(old, "spec");
   if (text_of(member(was, "os"), "name") == "windows")
     return out.forbidden(field_path{}, "windows pods cannot be resized");
-  if (!member(was, "resources").empty())
-    return out.forbidden(field_path{}, "pods with pod-level resources cannot be resized");
+  check_runnable(spec, out);
+  check_resized(spec, was, spec_path, out);
+  if (changes_more(spec, was))
+    out.forbidden(spec_path / "resources", "only cpu and memory resources are mutable");
   if (auto now = std::string_view{qos_class(spec)}; now != qos_class(was))
     out.invalid(spec_path, now, "Pod QOS Class may not change as a result of resizing");
   for (const char* list : {"containers", "initContainers"}) {
@@ -144,8 +163,7 @@ void check_resize(const json& tree, const json& old, field_errors& out) {
       auto sidecar = init && text_of(before[i], "restartPolicy") == "Always";
       if (!init || sidecar)
         check_resized(after[i], before[i], (spec_path / list)[i], out);
-      if (init && !sidecar ? after[i] != before[i]
-                           : with_old_amounts(after[i], before[i]) != before[i])
+      if (init && !sidecar ? after[i] != before[i] : changes_more(after[i], before[i]))
         out.forbidden(spec_path, !init     ? "only cpu and memory resources are mutable"
                                  : sidecar ? "only cpu and memory resources for sidecar containers "
                                              "are mutable"

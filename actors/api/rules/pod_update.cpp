@@ -1,5 +1,6 @@
 // A pod, and the little of its spec that may still change.
 #include "actors/api/rules/kinds.hpp"
+#include "actors/api/rules/pod_running.hpp"
 
 #include <algorithm>
 
@@ -104,8 +105,9 @@ void check_pod_update(const json& tree, const json& old, field_errors& out) {
 void check_pod(const json& tree, const json* old, field_errors& out) {
   check_pod_spec(member(tree, "spec"), spec_path, out);
   if (old)
-    check_pod_update(tree, *old, out);
-  else if (!member(member(tree, "spec"), "ephemeralContainers").empty())
+    return check_pod_update(tree, *old, out);
+  check_runnable(member(tree, "spec"), out);
+  if (!member(member(tree, "spec"), "ephemeralContainers").empty())
     out.forbidden(spec_path / "ephemeralContainers", "cannot be set on create");
 }
 

@@ -65,13 +65,19 @@ policy_expressions expressions_in(const json& list, const field_path& at, const 
 
 } // namespace
 
-std::vector<const policy_expression*> policy_programs::broken() const {
+std::vector<const policy_expression*> policy_programs::all() const {
   std::vector<const policy_expression*> out;
   for (const auto* list :
        {&conditions, &variables, &validations, &messages, &annotations, &mutations})
     for (const auto& one : *list)
-      if (!one.made && !(list == &messages && one.source.empty()))
+      if (list != &messages || !one.source.empty())
         out.push_back(&one);
+  return out;
+}
+
+std::vector<const policy_expression*> policy_programs::broken() const {
+  auto out = all();
+  std::erase_if(out, [](const policy_expression* one) { return one->made.has_value(); });
   return out;
 }
 

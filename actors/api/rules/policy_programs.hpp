@@ -34,6 +34,8 @@ struct policy_programs {
   policy_expressions annotations;
   policy_expressions mutations;
 
+  /// Without the messages that are not there.
+  std::vector<const policy_expression*> all() const;
   /// Those that do not compile.
   std::vector<const policy_expression*> broken() const;
 };

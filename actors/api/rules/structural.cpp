@@ -2,6 +2,7 @@
 #include "actors/api/rules/structural.hpp"
 
 #include "actors/api/rules/cel_rules.hpp"
+#include "config/schema/pattern.hpp"
 #include "config/schema/structural.hpp"
 #include "config/schema/walk.hpp"
 
@@ -46,7 +47,7 @@ void check_pattern(const json& s, const field_path& at, field_errors& out) {
   auto pattern = text_of(s, "pattern");
   if (pattern.empty())
     return;
-  re2::RE2 compiled{pattern, re2::RE2::Quiet};
+  re2::RE2 compiled{schema::re2_form(pattern), re2::RE2::Quiet};
   if (!compiled.ok())
     out.invalid(at / "pattern", pattern,
                 "must be a valid regular expression, but isn't: " + compiled.error());

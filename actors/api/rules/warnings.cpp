@@ -118,6 +118,27 @@ void of_service(const json& tree, notes& out) {
     out.add(R"(spec.externalIPs is ignored when spec.type is "ExternalName")");
   if (type != "ExternalName" && !text_of(spec, "externalName").empty())
     out.add(R"(spec.externalName is ignored when spec.type is not "ExternalName")");
+  if (!external.empty() && !headless && type != "ExternalName")
+    out.add("spec.externalIPs is deprecated and may no longer be implemented in some clusters");
+  if (text_of(spec, "trafficDistribution") == "PreferClose")
+    out.add(R"(spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone")");
+}
+
+void of_endpoints(const json& tree, notes& out) {
+  const auto& subsets = member(tree, "subsets");
+  for (std::size_t i = 0; i < subsets.size(); ++i)
+    for (const char* list : {"addresses", "notReadyAddresses"})
+      for (std::size_t a = 0; const auto& one : member(subsets[i], list))
+        note_address(member(one, "ip"), (field_path{"subsets"}[i] / list)[a++] / "ip", out);
+}
+
+void of_endpoint_slice(const json& tree, notes& out) {
+  if (text_of(tree, "addressType") == "FQDN")
+    out.add("spec.addressType: FQDN endpoints are deprecated");
+  const auto& endpoints = member(tree, "endpoints");
+  for (std::size_t i = 0; i < endpoints.size(); ++i)
+    for (std::size_t a = 0; const auto& one : member(endpoints[i], "addresses"))
+      note_address(one, (field_path{"endpoints"}[i] / "addresses")[a++], out);
 }
 
 void of_ingress(const json& tree, notes& out) {
@@ -152,6 +173,10 @@ void of_volume_claim(const json& tree, notes& out) {
 void of_persistent_volume(const json& tree, notes& out) {
   note_storage_class(tree, out);
   const auto& spec = member(tree, "spec");
+  if (const auto* old = "volume.beta.kubernetes.io/mount-options"; annotated(tree, old))
+    out.at(annotations_path.key(old),
+           R"(deprecated since v1.31; use "mountOptions" attribute instead)");
+  note_old_sources(spec, spec_path, out);
   if (text_of(spec, "persistentVolumeReclaimPolicy") == "Recycle")
     out.at(spec_path / "persistentVolumeReclaimPolicy",
            "The Recycle reclaim policy is deprecated. Instead, the recommended approach is to use "
@@ -198,6 +223,8 @@ void of_node(const json& tree, notes& out) {
     out.at(spec_path / "configSource", "the feature is no longer supported");
   if (!text_of(spec, "externalID").empty())
     out.at(spec_path / "externalID", "this field is deprecated, and is unused by Kubernetes");
+  for (std::size_t i = 0; const auto& range : member(spec, "podCIDRs"))
+    note_range(range, (spec_path / "podCIDRs")[i++], out);
 }
 
 void of_service_account(const json& tree, notes& out) {
@@ -207,34 +234,76 @@ void of_service_account(const json& tree, notes& out) {
                                       "access to mounted secrets");
 }
 
-/// When a change is looked through, too: never, when it counts as one of the spec, or always.
-enum class on_update : std::uint8_t { never, new_generation, always };
+void of_quota(const json& tree, notes& out) {
+  const auto& hard = member(member(tree, "spec"), "hard");
+  auto shown = [&](const std::string& key) { return key + " (" + text_of(hard, key) + ")"; };
+  for (const std::string name : {"cpu", "memory", "storage", "ephemeral-storage"}) {
+    auto asked = hard.contains("requests." + name) ? "requests." + name : name;
+    auto request = api::quantity::parse(text_of(hard, asked));
+    auto limit = api::quantity::parse(text_of(hard, "limits." + name));
+    if (request && limit && *request > *limit)
+      out.add("ResourceQuota " + shown(asked) + " should be less than " + shown("limits." + name));
+  }
+}
+
+void of_storage_driver(const json& tree, notes& out) {
+  const auto& spec = member(tree, "spec");
+  if (spec.contains("tokenRequests") && !spec.contains("serviceAccountTokenInSecrets"))
+    out.add("spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to "
+            "true to prevent possible logging of tokens in volume attributes");
+}
+
+void of_resource_slice(const json& tree, notes& out) {
+  auto driver = text_of(member(tree, "spec"), "driver");
+  if (std::ranges::any_of(driver, [](char c) { return c >= 'A' && c <= 'Z'; }))
+    out.add("spec.driver: driver names should be lowercase; " + in_quotes(driver)
+            + " contains uppercase characters");
+}
+
+void of_admission(const json& tree, notes& out) {
+  if (text_of(member(tree, "metadata"), "name").ends_with(".static.k8s.io"))
+    out.add(R"(metadata.name: names ending with ".static.k8s.io" are reserved for static )"
+            "manifest-based configurations and cannot be managed via the API");
+}
+
+/// When a change is looked through, too: never, when it counts as one of the spec, always, or
+/// for what was not odd before.
+enum class on_update : std::uint8_t { never, new_generation, always, if_new };
 
 struct kind_notes {
   std::string_view group;
-  std::string_view plural;
+  std::string_view plural; // empty: all of the group
   void (*look)(const json& tree, notes& out);
   on_update change;
 };
 
-constexpr std::array<kind_notes, 19> table{{
+constexpr kind_notes of_custom_kinds{{}, {}, note_custom_object, on_update::if_new};
+constexpr std::array<kind_notes, 27> table{{
+  {"", "endpoints", of_endpoints, on_update::always},
   {"", "nodes", of_node, on_update::always},
   {"", "persistentvolumeclaims", of_volume_claim, on_update::always},
   {"", "persistentvolumes", of_persistent_volume, on_update::always},
   {"", "pods", of_pod, on_update::never}, // programs write them, and often
   {"", "podtemplates", of_pod_template, on_update::new_generation},
   {"", "replicationcontrollers", of_named_template, on_update::new_generation},
-  {"", "serviceaccounts", of_service_account, on_update::never},
+  {"", "resourcequotas", of_quota, on_update::never},
+  {"", "secrets", note_secret, on_update::always},
+  {"", "serviceaccounts", of_service_account, on_update::if_new},
   {"", "services", of_service, on_update::always},
+  {"admissionregistration.k8s.io", "", of_admission, on_update::always},
+  {"apiextensions.k8s.io", "customresourcedefinitions", note_definition, on_update::if_new},
   {"apps", "daemonsets", of_template, on_update::new_generation},
   {"apps", "deployments", of_named_template, on_update::new_generation},
   {"apps", "replicasets", of_named_template, on_update::new_generation},
   {"apps", "statefulsets", of_stateful_set, on_update::new_generation},
   {"batch", "cronjobs", of_cron_job, on_update::new_generation},
   {"batch", "jobs", of_job, on_update::new_generation},
+  {"discovery.k8s.io", "endpointslices", of_endpoint_slice, on_update::if_new},
   {"networking.k8s.io", "ingresses", of_ingress, on_update::never},
   {"networking.k8s.io", "networkpolicies", of_network_policy, on_update::always},
   {"node.k8s.io", "runtimeclasses", of_runtime_class, on_update::always},
+  {"resource.k8s.io", "resourceslices", of_resource_slice, on_update::always},
+  {"storage.k8s.io", "csidrivers", of_storage_driver, on_update::if_new},
   {"storage.k8s.io", "csistoragecapacities", of_storage_capacity, on_update::always},
   {"storage.k8s.io", "storageclasses", of_storage_class, on_update::always},
 }};
@@ -282,6 +351,11 @@ std::string network_of(const std::string& address, unsigned prefix) {
 }
 
 } // namespace
+
+void notes::add(std::string text) {
+  if (!full() && std::ranges::find(texts_, text) == texts_.end())
+    texts_.push_back(std::move(text));
+}
 
 std::vector<std::string> merge_owners(json& metadata) {
   std::vector<std::string> twice;
@@ -369,9 +443,11 @@ void note_claim_spec(const json& spec, const field_path& at, notes& out) {
 
 std::vector<std::string> warnings(const schema::resource& of, const json& tree, const json* old) {
   auto found = std::find_if(table.begin(), table.end(), [&](const kind_notes& k) {
-    return k.plural == of.plural && k.group == of.group;
+    return (k.plural == of.plural || k.plural.empty()) && k.group == of.group;
   });
-  if (found == table.end())
+  if (of.custom)
+    found = &of_custom_kinds;
+  else if (found == table.end())
     return {};
   auto generation = [](const json& of_tree) {
     return number_of(member(of_tree, "metadata"), "generation");
@@ -382,7 +458,11 @@ std::vector<std::string> warnings(const schema::resource& of, const json& tree, 
     return {};
   notes out;
   found->look(tree, out);
-  return out.take();
+  auto all = out.take();
+  if (old && found->change == on_update::if_new && !all.empty())
+    for (const auto& known : warnings(of, *old, nullptr))
+      std::erase(all, known);
+  return all;
 }
 
 } // namespace troupe::rules

@@ -22,7 +22,9 @@ std::vector<std::string> merge_owners(json& metadata);
 /// Collects warnings while an object is looked through.
 class notes {
 public:
-  void add(std::string text) { texts_.push_back(std::move(text)); }
+  /// Each text is kept once, and none when it is full: some clients read 100 header fields at most.
+  void add(std::string text);
+  bool full() const { return texts_.size() >= 64; }
   /// `spec.hostAliases[1].ip: duplicate ip "10.0.0.1"`
   void at(const field_path& where, const std::string& text) { add(where.text() + ": " + text); }
   std::vector<std::string> take() { return std::move(texts_); }
@@ -47,6 +49,12 @@ void note_fractions(const json& amounts, std::initializer_list<const char*> name
 void note_address(const json& value, const field_path& at, notes& out);
 void note_range(const json& value, const field_path& at, notes& out);
 void note_claim_spec(const json& spec, const field_path& at, notes& out);
+/// Sources of a pod's volume, or of a PersistentVolume's spec, that are gone.
+void note_old_sources(const json& volume, const field_path& at, notes& out);
+
+void note_secret(const json& tree, notes& out);
+void note_definition(const json& tree, notes& out);
+void note_custom_object(const json& tree, notes& out);
 
 /// The metadata and spec of a pod (`at` is empty) or of a template.
 void note_pod(const json& pod, const field_path& at, notes& out);

@@ -16,7 +16,7 @@ struct said_of {
 
 constexpr std::array<said_of, 9> old_volumes{{
   {"photonPersistentDisk", "deprecated in v1.11, non-functional in v1.16+"},
-  {"gitRepo", "deprecated in v1.11"},
+  {"gitRepo", "deprecated in v1.11, and disabled by default in v1.33+"},
   {"scaleIO", "deprecated in v1.16, non-functional in v1.22+"},
   {"flocker", "deprecated in v1.22, non-functional in v1.25+"},
   {"storageos", "deprecated in v1.22, non-functional in v1.25+"},
@@ -35,6 +35,7 @@ constexpr std::array<said_of, 3> old_annotations{{
    R"(non-functional in v1.11+; use the "sysctls" field instead)"},
 }};
 
+constexpr std::size_t most_compared = 256; // files of a volume, ports of one number: each with each
 constexpr auto no_selector = "a null labelSelector results in matching no pod";
 
 void note_placing(const json& spec, const field_path& at, notes& out) {
@@ -44,6 +45,8 @@ void note_placing(const json& spec, const field_path& at, notes& out) {
       if (const char* said = old_node_label(key))
         out.at((at / "nodeSelector").key(key), said);
   const auto& affinity = member(spec, "affinity");
+  if (affinity.empty() && !spec.contains("topologySpreadConstraints"))
+    return;
   constexpr auto required = "requiredDuringSchedulingIgnoredDuringExecution";
   constexpr auto preferred = "preferredDuringSchedulingIgnoredDuringExecution";
   const auto& node = member(affinity, "nodeAffinity");
@@ -96,13 +99,14 @@ struct file {
 };
 
 bool overlap(const std::string& a, const std::string& b) {
-  return !a.empty() && !b.empty()
-         && ((a + "/").starts_with(b + "/") || (b + "/").starts_with(a + "/"));
+  const auto& longer = a.size() < b.size() ? b : a;
+  const auto& start = a.size() < b.size() ? a : b;
+  return !start.empty() && longer.starts_with(start) && (a == b || longer[start.size()] == '/');
 }
 
 /// Files that would lie on or in each other.
 void note_overlaps(const std::vector<file>& files, const std::string& volume, notes& out) {
-  for (std::size_t i = 0; i < files.size(); ++i)
+  for (std::size_t i = 0; i < std::min(files.size(), most_compared) && !out.full(); ++i)
     for (std::size_t before = 0; before < i; ++before)
       if (overlap(files[i].path, files[before].path))
         out.add(volume + ": overlapping paths: " + files[i].text() + " with "
@@ -135,16 +139,35 @@ void note_projected(const json& volume, notes& out) {
   note_overlaps(files, name, out);
 }
 
+/// Whether anything about a volume's files may be odd. Every pod has a token's volume: no text is
+/// made for it.
+bool has_odd_files(const json& volume) {
+  std::vector<file> files;
+  auto add = [&](const json& source) {
+    for (const auto& kind : source) {
+      add_files(kind, {}, files);
+      if (kind.contains("path"))
+        files.push_back({text_of(kind, "path"), {}});
+    }
+    return !source.empty();
+  };
+  notes found;
+  auto filled =
+    add(volume) && std::ranges::all_of(member(member(volume, "projected"), "sources"), add);
+  note_overlaps(files, {}, found);
+  return !filled || !found.take().empty();
+}
+
 void note_volumes(const json& volumes, const field_path& at, notes& out) {
   for (std::size_t i = 0; i < volumes.size(); ++i) {
     const auto& volume = volumes[i];
-    for (const auto& old : old_volumes)
-      if (volume.contains(old.name))
-        out.at(at[i] / old.name, old.text);
+    note_old_sources(volume, at[i], out);
     if (const auto& claim = member(member(volume, "ephemeral"), "volumeClaimTemplate");
         claim.is_object())
       note_claim_spec(member(claim, "spec"), at[i] / "ephemeral" / "volumeClaimTemplate" / "spec",
                       out);
+    if (!has_odd_files(volume))
+      continue;
     auto name = "volume " + in_quotes(text_of(volume, "name"));
     auto whole = [&](const char* kind, const std::string& shown) {
       std::vector<file> files;
@@ -190,7 +213,8 @@ public:
         out_.at(now.at, "hostIP set without hostPort: " + port.dump());
       for (const auto& other : numbers_[key])
         compare(now, other);
-      numbers_[key].push_back(std::move(now));
+      if (numbers_[key].size() < most_compared && !out_.full())
+        numbers_[key].push_back(std::move(now));
     }
   }
 
@@ -232,7 +256,9 @@ private:
 };
 
 void note_profiles(const json& container, const json& pod, const json& annotations,
-                   const field_path& annotated, bool of_template, notes& out) {
+                   const field_path& annotated, notes& out) {
+  if (annotations.empty())
+    return;
   const auto& own = member(container, "securityContext");
   auto name = text_of(container, "name");
   auto seccomp = "container.seccomp.security.alpha.kubernetes.io/" + name;
@@ -240,14 +266,14 @@ void note_profiles(const json& container, const json& pod, const json& annotatio
     out.at(annotated.key(seccomp),
            R"(non-functional in v1.27+; use the "seccompProfile" field instead)");
   auto armor = "container.apparmor.security.beta.kubernetes.io/" + name;
-  if (of_template && !own.contains("appArmorProfile") && !pod.contains("appArmorProfile")
+  if (!own.contains("appArmorProfile") && !pod.contains("appArmorProfile")
       && annotations.contains(armor))
     out.at(annotated.key(armor),
            R"(deprecated since v1.30; use the "appArmorProfile" field instead)");
 }
 
 void note_containers(const json& spec, const json& annotations, const field_path& at,
-                     const field_path& annotated, bool of_template, notes& out) {
+                     const field_path& annotated, notes& out) {
   constexpr std::array<const char*, 3> lists{"initContainers", "containers", "ephemeralContainers"};
   auto each = [&](auto look) {
     for (const char* list : lists) {
@@ -256,13 +282,17 @@ void note_containers(const json& spec, const json& annotations, const field_path
         look(containers[i], (at / list)[i]);
     }
   };
+  std::size_t port_count = 0;
   each([&](const json& c, const field_path& here) {
-    note_profiles(c, member(spec, "securityContext"), annotations, annotated, of_template, out);
+    port_count += member(c, "ports").size();
+    note_profiles(c, member(spec, "securityContext"), annotations, annotated, out);
     for (const char* side : {"limits", "requests"})
       note_fractions(member(member(c, "resources"), side), {"memory", "ephemeral-storage"},
                      here / "resources" / side, out);
     note_variables(member(c, "env"), here / "env", out);
   });
+  if (port_count == 0)
+    return;
   ports all{out};
   each(
     [&](const json& c, const field_path& here) { all.look(member(c, "ports"), here / "ports"); });
@@ -272,6 +302,12 @@ void note_containers(const json& spec, const json& annotations, const field_path
 }
 
 } // namespace
+
+void note_old_sources(const json& volume, const field_path& at, notes& out) {
+  for (const auto& old : old_volumes)
+    if (volume.contains(old.name))
+      out.at(at / old.name, old.text);
+}
 
 void note_pod(const json& pod, const field_path& at, notes& out) {
   const auto& spec = member(pod, "spec");
@@ -294,7 +330,7 @@ void note_pod(const json& pod, const field_path& at, notes& out) {
   if (!member(spec, "securityContext").contains("seccompProfile") && annotations.contains(seccomp))
     out.at(annotated.key(seccomp),
            R"(non-functional in v1.27+; use the "seccompProfile" field instead)");
-  note_containers(spec, annotations, here, annotated, !at.text().empty(), out);
+  note_containers(spec, annotations, here, annotated, out);
   if (number_of(spec, "terminationGracePeriodSeconds").value_or(0) < 0)
     out.at(here / "terminationGracePeriodSeconds",
            "must be >= 0; negative values are invalid and will be treated as 1");

@@ -78,7 +78,6 @@ void check_webhook(const json& hook, const field_path& at, field_errors& out) {
   check_one_to(hook, "timeoutSeconds", 30, at, out);
   for (const char* key : {"namespaceSelector", "objectSelector"})
     check_label_selector(member(hook, key), at / key, out);
-  check_match_conditions(member(hook, "matchConditions"), at / "matchConditions", out);
   check_client_config(member(hook, "clientConfig"), at / "clientConfig", out);
   check_review_versions(member(hook, "admissionReviewVersions"), at / "admissionReviewVersions",
                         out);
@@ -151,8 +150,9 @@ void check_admission_rule(const json& rule, const field_path& at, field_errors& 
   check_choice(rule, "scope", {"*", "Cluster", "Namespaced"}, at, out);
 }
 
-void check_webhook_configuration(const json& tree, const json*, field_errors& out) {
+void check_webhook_configuration(const json& tree, const json* old, field_errors& out) {
   check_named_hooks(tree, "webhooks", check_webhook, out);
+  check_match_conditions(tree, old, out);
 }
 
 void check_initializer_configuration(const json& tree, const json*, field_errors& out) {
@@ -165,6 +165,8 @@ void check_api_service(const json& tree, const json*, field_errors& out) {
   if (auto name = text_of(member(tree, "metadata"), "name"); name != wanted)
     out.invalid(field_path{"metadata.name"}, name,
                 R"(must be `spec.version+"."+spec.group`: ")" + wanted + "\"");
+  if (wanted != "v1.") // the core's
+    check_name(spec, "group", dns_subdomain, spec_path, out);
   check_name(spec, "version", dns_1035_label, spec_path, out);
   check_one_to(spec, "groupPriorityMinimum", 20000, spec_path, out);
   check_one_to(spec, "versionPriority", 1000, spec_path, out);

@@ -11,6 +11,15 @@ namespace troupe::webhooks {
 using rules::member;
 using rules::text_of;
 
+namespace {
+
+bool only_allows(const json& response) {
+  return member(response, "allowed") == true
+         && response.size() == 1 + response.count("uid") + response.count("status");
+}
+
+} // namespace
+
 std::vector<hook> read_hooks(const json& configuration) {
   auto kind = text_of(configuration, "kind");
   auto name = text_of(member(configuration, "metadata"), "name");
@@ -48,8 +57,8 @@ result<pipeline::question> question_for(const hook& h, const pipeline::admission
                             .within = h.within,
                             .api_version = "admission.k8s.io/" + h.review_version,
                             .kind = "AdmissionReview",
-                            .request =
-                              request.dump(-1, ' ', false, json::error_handler_t::replace)};
+                            .request = request.dump(-1, ' ', false, json::error_handler_t::replace),
+                            .changes_nothing = h.mutates ? nullptr : only_allows};
 }
 
 } // namespace troupe::webhooks

@@ -38,7 +38,7 @@ result<void> go_without(const turn& t, admission& a, const failure& why) {
     if (why.reason != reason::unavailable || !repairs(t.of, a))
       return failure{.message = "Internal error occurred: failed calling webhook \"" + t.of.name
                                 + "\": " + why.message};
-    warn(a, "webhook \"" + t.of.name + "\" is down and was passed over: this is its own server");
+    warn(a, "webhook \"" + t.of.name + "\" is down and was passed over: this may mend its server");
   }
   a.notes.emplace_back(note_key("failed-open.", t, a), t.of.name);
   return {};
@@ -81,7 +81,7 @@ result<void> consult(const std::vector<turn>& all, admission& a) {
   }
   auto answers = a.env.calls->ask(std::move(questions));
   if (answers.size() != all.size())
-    return pipeline::unanswered();
+    return a.env.calls->hopes() ? result<void>{} : pipeline::unanswered();
   for (std::size_t i = 0; i < all.size(); ++i)
     CHECK_RETURN(obey(all[i], a, answers[i]->said()));
   return {};

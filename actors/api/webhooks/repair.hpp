@@ -6,8 +6,8 @@
 namespace troupe::webhooks {
 
 /// Whether the request writes a part of the webhook's server: its Service, the endpoints of that,
-/// a pod that it selects, or a workload that makes such pods. Whoever may write those can answer in
-/// the webhook's place anyway.
+/// a pod that it selects, a workload that makes such pods, or what those need to start
+/// (docs/adr/0027).
 bool repairs(const hook& h, const pipeline::admission& a);
 
 } // namespace troupe::webhooks

@@ -406,6 +406,7 @@ void run_request(pointer self, api::request what, duration budget,
                  std::function<void(settled)> then) {
   auto now = self->now();
   auto connected = what.from;
+  hide_foreign_token(self->state.with, what);
   request_core core{std::move(what),
                     {.began = now, .deadline = now + budget, .storage_patience = storage_patience}};
   tell(self,

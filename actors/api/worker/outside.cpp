@@ -1,5 +1,6 @@
 #include "actors/api/worker/outside.hpp"
 
+#include "actors/api/aggregation/burst.hpp"
 #include "actors/api/aggregation/forward.hpp"
 #include "actors/api/outbound/clients.hpp"
 #include "actors/api/pipeline/change.hpp"
@@ -108,6 +109,20 @@ void begin_calls(pointer self, const round_ptr& r) {
   }
 }
 
+/// A watch that ends soon after its first event.
+void watch_briefly(pointer self, const outbound::route& where, http::request what, duration within,
+                   http::client::done then) {
+  static constexpr duration for_more = 100ms;
+  auto call = std::make_shared<http::ongoing>();
+  const resume cancel{[call] { std::exchange(*call, {}).cancel(); }};
+  auto begun = [self, me = caf::actor_cast<worker_actor>(self), cancel] {
+    kernel::tell(me, resume{[self, cancel] { self->after(for_more, cancel); }});
+  };
+  *call = aggregation::collect_burst(*self->state.with.clients, where, std::move(what), within,
+                                     begun, std::move(then));
+  self->after(within, cancel);
+}
+
 } // namespace
 
 void make_calls(pointer self, std::vector<pipeline::call_ptr> all, store::view_ptr view,
@@ -148,6 +163,15 @@ aggregation::group_version_ptr served_elsewhere(const dependencies& with,
   return found && !found->serve ? found : nullptr;
 }
 
+void hide_foreign_token(const dependencies& with, api::request& what) {
+  if (what.options.next.empty() || !what.fence || !served_elsewhere(with, what))
+    return;
+  if (auto asks = aggregation::request_for(what, with.proxies)) {
+    what.path = std::move(asks->target);
+    what.options.next.clear();
+  }
+}
+
 void ask_elsewhere(pointer self, const aggregation::group_version_ptr& whom,
                    const api::request& what, duration within,
                    std::function<void(api::response)> then) {
@@ -160,15 +184,18 @@ void ask_elsewhere(pointer self, const aggregation::group_version_ptr& whom,
   };
   auto reads =
     what.verb == api::verb::get || what.verb == api::verb::list || what.verb == api::verb::document;
-  if (!reads || std::ranges::count(what.from.groups, "system:masters") == 0)
+  if (!(reads || what.fence) || std::ranges::count(what.from.groups, "system:masters") == 0)
     return refuse("it is not served on this way");
-  auto asks = aggregation::read_for(what.from, aggregation::target_of(what), s.with.proxies);
+  auto asks = aggregation::request_for(what, s.with.proxies);
   if (!asks || whom->routes.empty())
     return refuse(asks ? whom->trouble : asks.error().message);
-  s.with.clients->send(whom->routes[s.random.below(whom->routes.size())], std::move(*asks), within,
-                       [answer, refuse](const result<http::response>& r) {
-                         r ? answer({.code = r->code, .body = r->body}) : refuse(r.error().message);
-                       });
+  auto heard = [answer, refuse, what](const result<http::response>& r) {
+    r ? answer(aggregation::answer_from(*r, what)) : refuse(r.error().message);
+  };
+  const auto& where = whom->routes[s.random.below(whom->routes.size())];
+  if (what.verb == api::verb::watch)
+    return watch_briefly(self, where, std::move(*asks), std::min(within, events_within), heard);
+  s.with.clients->send(where, std::move(*asks), within, heard);
 }
 
 } // namespace troupe::api_worker

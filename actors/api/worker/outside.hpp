@@ -21,8 +21,10 @@ void convert_events(pointer self, pipeline::watch_plan plan,
 
 /// Who answers a request in the pipeline's place; null: nobody.
 aggregation::group_version_ptr served_elsewhere(const dependencies& with, const api::request& what);
-/// Has it answered, whole. To an APIService go only reads of the cluster's own parts: the gateway
-/// passes on what comes by HTTPS.
+/// Moves another server's continue token into the request's path, where the store does not look.
+void hide_foreign_token(const dependencies& with, api::request& what);
+/// Has it answered, whole. To an APIService go only reads of the cluster's own parts, and what
+/// the leader scope asks: the gateway passes on what comes by HTTPS.
 void ask_elsewhere(pointer self, const aggregation::group_version_ptr& whom,
                    const api::request& what, duration within,
                    std::function<void(api::response)> then);

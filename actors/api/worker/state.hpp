@@ -77,8 +77,9 @@ struct api_state {
   /// then and asked once for all who came meanwhile.
   std::vector<std::function<void(const result<storage::viewed>&)>> viewers;
   bool viewing = false;
-  /// The last changes read, for the feeds that see the same ones.
-  std::deque<std::pair<const store::change*, std::shared_ptr<const pipeline::seen_change>>> seen;
+  /// The last changes read, behind their bytes, for the feeds that see the same ones.
+  std::deque<std::pair<std::size_t, std::shared_ptr<const pipeline::seen_change>>> seen;
+  std::size_t seen_bytes = 0;
 };
 
 } // namespace troupe::api_worker

@@ -9,6 +9,7 @@ namespace troupe::api_worker {
 namespace {
 
 constexpr std::size_t seen_changes = 1024; // kept for other feeds of the same change
+constexpr std::size_t most_seen_bytes = 4U << 20U;
 
 failure no_such_stream() {
   return {.reason = reason::gone,
@@ -30,9 +31,11 @@ feed::change_ptr see(api_state& s, const std::shared_ptr<const store::change>& c
   if (!read)
     return nullptr; // no object: none of our keys
   auto out = std::make_shared<const pipeline::seen_change>(std::move(*read));
-  s.seen.emplace_back(c.get(), out);
-  if (s.seen.size() > seen_changes)
-    s.seen.pop_front();
+  auto bytes = (c->now ? c->now->value.size() : 0) + (c->before ? c->before->value.size() : 0);
+  s.seen.emplace_back(bytes, out);
+  s.seen_bytes += bytes;
+  for (; s.seen.size() > seen_changes || s.seen_bytes > most_seen_bytes; s.seen.pop_front())
+    s.seen_bytes -= s.seen.front().first;
   return out;
 }
 

@@ -180,7 +180,8 @@ TEST_CASE("custom objects: versions differ in their apiVersion; a deprecated one
   CHECK(old.body["apiVersion"] == "stable.example.com/v1beta1");
   CHECK(old.body["spec"]["x"] == 1);
   CHECK(old.warnings
-        == std::vector<std::string>{"stable.example.com/v1beta1 Widget is deprecated"});
+        == std::vector<std::string>{
+          "stable.example.com/v1beta1 Widget is deprecated; use stable.example.com/v1 Widget"});
   auto made =
     w.post(widgets_group, "v1beta1", "widgets", "default", widget("b", {{"x", 2}}, "v1beta1"));
   CHECK(made.code == 201);

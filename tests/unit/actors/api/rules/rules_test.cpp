@@ -335,8 +335,8 @@ TEST_CASE("validation: Services") {
          "spec.ports[1].name: Duplicate value: \"a\""}})
     CHECK_MESSAGE(says(errors(services, of(spec)), expected), errors(services, of(spec)));
   CHECK(says(
-    errors(services, {{"metadata", {{"name", "1a"}}}, {"spec", {{"ports", {{{"port", 80}}}}}}}),
-    "a DNS-1035 label"));
+    errors(services, {{"metadata", {{"name", "-a"}}}, {"spec", {{"ports", {{{"port", 80}}}}}}}),
+    "RFC 1123 label"));
 }
 
 TEST_CASE("validation: configuration, cluster and storage kinds") {
@@ -371,6 +371,27 @@ TEST_CASE("validation: configuration, cluster and storage kinds") {
   CHECK(defaulted(bindings, binding)["subjects"][0]["apiGroup"] == "rbac.authorization.k8s.io");
   CHECK(says(update_errors(bindings, with(binding, "/roleRef/name", "s"), binding),
              "cannot change roleRef"));
+}
+
+TEST_CASE("rules: an expression over budget is refused, unless the stored object has it") {
+  for (const std::string plural :
+       {"validatingadmissionpolicies", "mutatingwebhookconfigurations"}) {
+    const auto& of = kind("admissionregistration.k8s.io", "v1", plural);
+    auto with = [&](const char* name, const std::string& count) {
+      json out;
+      auto& holder = plural.ends_with("policies") ? out["spec"] : out["webhooks"][0];
+      holder["matchConditions"][0] = {{"name", name},
+                                      {"expression", "0 in lists.range(" + count + ")"}};
+      return out;
+    };
+    auto refused = [](const std::string& said) {
+      return said.find("matchConditions[0].expression: Forbidden: cost exceeds") != said.npos;
+    };
+    CHECK(!refused(errors(of, with("a", "1000"))));
+    CHECK(refused(errors(of, with("a", "2000000"))));
+    CHECK(!refused(update_errors(of, with("b", "2000000"), with("a", "2000000"))));
+    CHECK(refused(update_errors(of, with("a", "3000000"), with("a", "2000000"))));
+  }
 }
 
 } // namespace

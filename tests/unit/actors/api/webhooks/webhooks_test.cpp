@@ -7,6 +7,8 @@
 
 #include <doctest/doctest.h>
 
+#include <sstream>
+
 namespace troupe::support {
 namespace {
 
@@ -15,17 +17,18 @@ json yaml(const std::string& text) { return codec::read_yaml(text).value(); }
 class hooked_world : public api_world {
 public:
   std::vector<json> asked;
-  json changes = json::array(); // what every webhook answers
+  json changes = json::array();   // what every webhook answers
+  bool down = false;              // none answers
+  json responses = json::array(); // instead of `changes`: to the first question, the second, ...
 
-  void hook(const std::string& name, const json& more) {
+  void hook(const std::string& name, const json& more, const std::string& kind = "mutating") {
     auto all = yaml(R"({webhooks: [{name: a.b.c, clientConfig: {service: {namespace: a, name: b}},
       sideEffects: None, admissionReviewVersions: [v1],
       rules: [{operations: ["*"], apiGroups: ["*"], apiVersions: ["*"], resources: ["*"]}]}]})");
     all["metadata"]["name"] = name;
     for (const auto& one : more.items())
       all["webhooks"][0][json::json_pointer{"/" + one.key()}] = one.value();
-    auto made =
-      post("admissionregistration.k8s.io", "v1", "mutatingwebhookconfigurations", "", all);
+    auto made = post("admissionregistration.k8s.io", "v1", kind + "webhookconfigurations", "", all);
     REQUIRE_MESSAGE(made.code == 201, made.text);
   }
 
@@ -36,6 +39,10 @@ public:
     body["metadata"] = yaml("{generateName: d-, labels: {app: d}}");
     body["spec"]["template"]["spec"]["containers"][0]["args"].push_back("x");
     r.body = body.dump();
+    return send(r, conflicts);
+  }
+
+  answer send(const api::request& r, int conflicts = 0) {
     pipeline::outcalls calls;
     auto e = env();
     e.calls = &calls;
@@ -52,10 +59,14 @@ public:
 
 private:
   void reply(pipeline::call& to) {
+    if (down)
+      return to.hear(failure{.reason = reason::unavailable, .message = "down"});
     auto review = json::parse(to.review("u"));
     asked.push_back(review["request"]);
     review["response"] = yaml("{uid: u, allowed: true, patchType: JSONPatch}");
     review["response"]["patch"] = codec::to_base64(changes.dump());
+    if (!responses.empty())
+      review["response"] = responses.at(asked.size() - 1);
     to.hear(std::string_view{review.dump()});
   }
 };
@@ -108,6 +119,34 @@ TEST_CASE("webhooks: each has its turns once, however often the write is prepare
   }
 }
 
+TEST_CASE(
+  "webhooks: a write is prepared once if all that validate just allow it, else they are obeyed") {
+  const auto rows =
+    yaml(R"([[{uid: u, allowed: true}, 201], [{uid: u, allowed: true, status: {code: 200}}, 201],
+    [{uid: u, allowed: true, warnings: [w]}, 201], [{uid: u, allowed: false}, 400], [{uid: u}, 400],
+    [{uid: other, allowed: true}, 500], [{uid: u, allowed: true, patch: W10=}, 500]])");
+  for (const auto& first : rows)
+    for (const auto& second : rows) {
+      hooked_world w;
+      for (const char* name : {"a", "b"})
+        w.hook(name, json::object(), "validating");
+      int runs = 0;
+      w.admission.plugins.push_back({.name = "Count", .mutate = [&runs](pipeline::admission&) {
+                                       ++runs;
+                                       return result<void>{};
+                                     }});
+      w.responses = json::array({first[0], second[0]});
+      auto made = w.create();
+      INFO(w.responses.dump(), made.text);
+      auto warned = first[0].contains("warnings") || second[0].contains("warnings");
+      CHECK(made.code == (first[1] == 201 ? second : first)[1].get<int>());
+      CHECK(runs == (made.code == 201 && !warned ? 1 : 2));
+      CHECK((made.code != 201 || made.warnings.empty() != warned));
+      CHECK(w.list("apps", "v1", "deployments", "default").body["items"].empty()
+            == (made.code != 201));
+    }
+}
+
 TEST_CASE("webhooks: a patch of any part ends in a valid object or in a refusal") {
   hooked_world w;
   w.hook("h", json::object());
@@ -131,6 +170,53 @@ TEST_CASE("webhooks: a patch of any part ends in a valid object or in a refusal"
     else
       CHECK((made.code == 422 || made.message().find("cannot be applied") != std::string::npos));
   }
+}
+
+TEST_CASE("webhooks: one that is down lets pass what mends its server, and nothing else") {
+  hooked_world w;
+  auto server = deployment_named("server", 1);
+  server["spec"]["template"]["spec"].update(yaml(R"({serviceAccountName: own,
+    volumes: [{name: a, secret: {secretName: tls}}, {name: b, configMap: {name: rules}}]})"));
+  w.post("apps", "v1", "deployments", "default", server);
+  w.post("", "v1", "services", "default",
+         yaml("{metadata: {name: b}, spec: {selector: {app: server}, ports: [{port: 443}]}}"));
+  w.post("rbac.authorization.k8s.io", "v1", "clusterroles", "", yaml(R"({metadata: {name: all},
+    rules: [{apiGroups: [""], resources: ["*"], verbs: [create]}]})"));
+  w.post("rbac.authorization.k8s.io", "v1", "clusterrolebindings", "",
+         yaml(R"({metadata: {name: all},
+    roleRef: {kind: ClusterRole, name: all}, subjects: [{kind: Group, name: users}]})"));
+  w.hook("h", yaml("{clientConfig/service/namespace: default}"));
+  w.down = true;
+  for (const std::string row :
+       {"201 ann users default secrets tls", "201 ann users default configmaps rules",
+        "201 ann users default serviceaccounts own", "201 ann users default pods server",
+        "201 system:serviceaccount:default:own users default secrets ca",
+        "201 admin system:masters default configmaps next", "500 ann users default configmaps tls",
+        "500 ann users default serviceaccounts other", "500 ann users kube-system secrets tls",
+        "500 system:serviceaccount:kube-system:own users default secrets other",
+        "500 system:serviceaccount:default:own users default pods other",
+        "500 system:troupe:controllers system:masters default secrets other",
+        "500 admin system:masters default pods other",
+        "500 admin system:masters default limitranges other",
+        "500 admin system:masters kube-system configmaps next"}) {
+    auto r = api_world::request(api::verb::create, "", "v1", "");
+    int code = 0;
+    std::string name;
+    std::istringstream{row} >> code >> r.from.name >> r.from.groups[0] >> r.ns >> r.resource
+      >> name;
+    auto body = pod_named(name, {{"app", name}});
+    r.body = (r.resource == "pods" ? body : json{{"metadata", body["metadata"]}}).dump();
+    auto got = w.send(r);
+    INFO(row, ": ", got.text);
+    CHECK(got.code == code);
+    CHECK((code == 201 ? got.warnings.size() == 1 : got.message().ends_with(": down")));
+  }
+}
+
+TEST_CASE("routes: doubled slashes in a URL's path count as one") {
+  api_world w;
+  auto found = outbound::locate(yaml("{url: 'https://a//b///cc/'}"), *w.store.view());
+  CHECK(found.value().at(0).path == "/b/cc/");
 }
 
 TEST_CASE("routes: a Service leads to its ready endpoints, and to pods through their node") {

@@ -96,3 +96,32 @@
     /metadata/ownerReferences:
     - {apiVersion: v1, kind: Pod, name: p, uid: u-1}
     - {apiVersion: v1, kind: Pod, name: q, uid: u-2}
+# zero values
+- rule: a driver needs no spec
+  of: storage driver
+  gives: {/spec/attachRequired: true}
+- rule: a probe's header needs no value
+  of: pod
+  set: {/spec/containers/0/livenessProbe: {httpGet: {port: 80, httpHeaders: [{name: Accept}]}}}
+  gives: {/spec/containers/0/livenessProbe/httpGet/httpHeaders/0/value: ""}
+- rule: an empty traffic policy is none
+  of: service
+  set: {/spec/externalTrafficPolicy: ""}
+  gives: {/spec/type: ClusterIP}
+- rule: a typed client writes a pod back without its zero values
+  of: pod
+  set: {/spec/hostNetwork: false, /spec/containers/0/env: [{name: A, value: ""}]}
+  then: {/spec/hostNetwork: null, /spec/containers/0/env/0/value: null, /spec/containers/0/image: other}
+  gives: {/spec/hostNetwork: false, /spec/containers/0/image: other}
+- rule: zero values that come or go are no rollout
+  of: deployment
+  set: {/spec/minReadySeconds: 0, /spec/template/spec/containers/0/env: [{name: A, valueFrom: {resourceFieldRef: {resource: limits.cpu}}}]}
+  then:
+    /spec/minReadySeconds: null
+    /spec/template/spec/hostPID: false
+    /spec/template/spec/containers/0/env/0/valueFrom/resourceFieldRef/divisor: "0"
+  gives: {/metadata/generation: 1}
+- rule: a zero that means something is a change
+  of: deployment
+  then: {/spec/template/spec/automountServiceAccountToken: false}
+  gives: {/metadata/generation: 2, /spec/template/spec/automountServiceAccountToken: false}

@@ -12,10 +12,9 @@
   of: namespace
   set: {/metadata/name: a.b}
   says: 'metadata.name: Invalid value: "a.b": {label}'
-- rule: a service's name is a DNS-1035 label
+- rule: a service's name may begin with a digit
   of: service
   set: {/metadata/name: 1a}
-  says: 'metadata.name: Invalid value: "1a": {label1035}'
 - rule: a role's name has no slash
   of: role
   set: {/metadata/name: a/b}

@@ -76,6 +76,9 @@ volume:
   kind: PersistentVolume
   spec: {accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, hostPath: {path: /data}}
 storage class: {apiVersion: storage.k8s.io/v1, kind: StorageClass, provisioner: example.com/disk}
+storage driver: {apiVersion: storage.k8s.io/v1, kind: CSIDriver}
+endpoints: {apiVersion: v1, kind: Endpoints}
+webhooks: {apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingWebhookConfiguration}
 quota: {apiVersion: v1, kind: ResourceQuota, spec: {hard: {pods: "5"}}}
 limits: {apiVersion: v1, kind: LimitRange, spec: {limits: [{type: Container, max: {cpu: "1"}}]}}
 role:

@@ -372,6 +372,38 @@
   in: resize
   then: {/spec/containers/0/resources/requests/ephemeral-storage: 2Gi}
   says: 'spec: Forbidden: only cpu and memory resources are mutable'
+- rule: restart rules need a policy of the container
+  of: pod
+  set: {/spec/containers/0/restartPolicyRules: [{action: Restart, exitCodes: {operator: In, values: [1]}}]}
+  says: 'spec.containers[0].restartPolicy: Required value: must specify restartPolicy when restart rules are used'
+- rule: a restart rule names exit codes
+  of: pod
+  set: {/spec/containers/0/restartPolicy: Never, /spec/containers/0/restartPolicyRules: [{action: Restart}]}
+  says: 'spec.containers[0].restartPolicyRules[0].exitCodes: Required value: must be specified'
+- rule: a resize policy is for cpu or memory
+  of: pod
+  set: {/spec/containers/0/resizePolicy: [{resourceName: disk, restartPolicy: NotRequired}]}
+  says: 'spec.containers[0].resizePolicy[0].resourceName: Unsupported value: "disk": supported values: "cpu", "memory"'
+- rule: huge pages are whole
+  of: pod
+  set: {/spec/containers/0/resources: {limits: {memory: 1Gi, hugepages-2Mi: 3Mi}}}
+  says: 'spec.containers[0].resources.limits[hugepages-2Mi]: Invalid value: "3Mi": 3Mi is not positive integer multiple of hugepages-2Mi'
+- rule: huge pages come with cpu or memory
+  of: pod
+  set: {/spec/containers/0/resources: {limits: {hugepages-2Mi: 2Mi}}}
+  says: 'spec.containers[0].resources: Forbidden: HugePages require cpu or memory'
+- rule: a pod asks for no less than its containers
+  of: pod
+  set: {/spec/containers/0/resources: {requests: {cpu: 200m}}, /spec/resources: {requests: {cpu: 100m}}}
+  says: 'spec.resources.requests[cpu]: Invalid value: "100m": must be greater than or equal to aggregate container requests of 200m'
+- rule: a pod with users of its own shares no processes with the node
+  of: pod
+  set: {/spec/hostUsers: false, /spec/hostPID: true}
+  says: 'spec.hostPID: Forbidden: when `hostUsers` is false'
+- rule: an image volume names its image
+  of: pod
+  set: {/spec/volumes: [{name: v, image: {}}]}
+  says: 'spec.volumes[0].image.reference: Required value'
 - rule: a pod is nominated for a node
   of: pod
   in: status

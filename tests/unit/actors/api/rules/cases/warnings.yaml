@@ -69,7 +69,7 @@
 - rule: a volume of a kind that went
   of: pod
   set: {/spec/volumes: [{name: v, gitRepo: {repository: x}}]}
-  warns: 'spec.volumes[0].gitRepo: deprecated in v1.11'
+  warns: 'spec.volumes[0].gitRepo: deprecated in v1.11, and disabled by default in v1.33+'
 - rule: two keys in one file
   of: pod
   set:
@@ -110,15 +110,68 @@
 - rule: an address that is written in two ways
   of: service
   set: {/spec/externalIPs: ["2001:DB8::1"]}
-  warns: >-
-    spec.externalIPs[0]: IPv6 address "2001:DB8::1" should be in RFC 5952 canonical format ("2001:db8::1")
+  warns:
+  - 'spec.externalIPs[0]: IPv6 address "2001:DB8::1" should be in RFC 5952 canonical format ("2001:db8::1")'
+  - spec.externalIPs is deprecated and may no longer be implemented in some clusters
+- rule: the old name of a traffic distribution
+  of: service
+  set: {/spec/trafficDistribution: PreferClose}
+  warns: 'spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"'
+- rule: endpoints by name
+  of: endpoint slice
+  set: {/addressType: FQDN, /endpoints: [{addresses: [db.example.com]}]}
+  warns: 'spec.addressType: FQDN endpoints are deprecated'
+- rule: an endpoint that is written in two ways
+  of: endpoints
+  set: {/subsets: [{addresses: [{ip: "2001:DB8::1"}], ports: [{port: 80}]}]}
+  warns:
+  - v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice
+  - 'subsets[0].addresses[0].ip: IPv6 address "2001:DB8::1" should be in RFC 5952 canonical format ("2001:db8::1")'
 - rule: a range with the address of a host
   of: network policy
   set: {/spec/ingress: [{from: [{ipBlock: {cidr: 10.1.2.3/24}}]}]}
   warns: >-
     spec.ingress[0].from[0].ipBlock.cidr: CIDR value "10.1.2.3/24" is ambiguous in this context (should be
     "10.1.2.0/24" or "10.1.2.3/32"?)
+# other kinds
+- rule: a secret for TLS without a certificate
+  of: secret
+  set: {/type: kubernetes.io/tls, /stringData: {tls.crt: a, tls.key: b}}
+  warns: 'tls: failed to find any PEM data in certificate input'
+- rule: a quota that grants more requests than limits
+  of: quota
+  set: {/spec/hard: {cpu: "2", limits.cpu: "1", requests.memory: 1Gi, limits.memory: 1Gi}}
+  warns: ResourceQuota cpu (2) should be less than limits.cpu (1)
+- rule: a volume of a source that is gone, with options by annotation
+  of: volume
+  set: {/spec/hostPath: null, /spec/cephfs: {monitors: [a]}, /metadata/annotations: {volume.beta.kubernetes.io/mount-options: ro}}
+  warns:
+  - 'metadata.annotations[volume.beta.kubernetes.io/mount-options]: deprecated since v1.31; use "mountOptions" attribute instead'
+  - 'spec.cephfs: deprecated in v1.28, non-functional in v1.31+'
+- rule: a driver whose tokens may be logged
+  of: storage driver
+  set: {/spec/tokenRequests: [{audience: a}]}
+  warns: >-
+    spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible logging of
+    tokens in volume attributes
+- rule: a name that is kept for configurations in files
+  of: webhooks
+  set: {/metadata/name: a.static.k8s.io}
+  warns: >-
+    metadata.name: names ending with ".static.k8s.io" are reserved for static manifest-based configurations and cannot be
+    managed via the API
 # who is told when
+- rule: an account is given an old annotation
+  of: service account
+  then: {/metadata/annotations: {kubernetes.io/enforce-mountable-secrets: "true"}}
+  warns: >-
+    metadata.annotations[kubernetes.io/enforce-mountable-secrets]: deprecated in v1.32+; prefer separate namespaces to isolate
+    access to mounted secrets
+- rule: an account keeps an old annotation
+  of: service account
+  set: {/metadata/annotations: {kubernetes.io/enforce-mountable-secrets: "true"}}
+  then: {/metadata/labels: {a: b}}
+  warns: []
 - rule: a change of a template is looked through
   of: deployment
   then: {/spec/template/spec/nodeSelector: {node-role.kubernetes.io/master: ""}}
