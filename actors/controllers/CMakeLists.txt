@@ -16,10 +16,11 @@ troupe_module(actors_controllers
           certificates/signers.cpp certificates/plan.cpp token_cleaner/plan.cpp volume_protection/plan.cpp quota/due.cpp
           disruption/plan.cpp disruption/spared.cpp account_tokens/plan.cpp event_ttl/due.cpp service_addresses/plan.cpp
           affinity_eviction/plan.cpp
+          aggregated/local.cpp aggregated/survey.cpp aggregated/mirror.cpp collector/inquiry.cpp
           node_health/suspicion.cpp node_health/plan.cpp taint_eviction/plan.cpp
           endpoints/resolve.cpp endpoints/slices.cpp endpoints/legacy.cpp endpoints/mirror.cpp
   ALONE endpoints/legacy.cpp node_health/plan.cpp taint_eviction/plan.cpp
-  USES config_base config_api config_api_views config_codec config_pki)
+  USES config_base config_api config_api_views config_codec config_pki config_schema)
 
 troupe_module(autoscaler
   SOURCES autoscaler/view.cpp autoscaler/replicas.cpp autoscaler/behavior.cpp autoscaler/sources.cpp autoscaler/plan.cpp
@@ -32,7 +33,7 @@ troupe_module(controllers_volumes
 
 # The shell: who acts on it.
 troupe_module(actors_controllers_shell
-  SOURCES shell/cache.cpp shell/work_queue.cpp shell/requests.cpp shell/recount.cpp shell/reconciler.cpp
+  SOURCES shell/cache.cpp shell/work_queue.cpp shell/requests.cpp shell/questions.cpp shell/recount.cpp shell/reconciler.cpp
           node_ipam/register.cpp
           replica_set/register.cpp deployment/register.cpp endpoints/register.cpp
           stateful_set/register.cpp daemon_set/register.cpp job/register.cpp cron_job/register.cpp config_roll/register.cpp
@@ -42,6 +43,7 @@ troupe_module(actors_controllers_shell
           node_health/register.cpp node_health/watcher.cpp taint_eviction/register.cpp
           disruption/keepers.cpp disruption/register.cpp autoscaler/register.cpp
           custom_kinds/register.cpp custom_kinds/remover.cpp migration/register.cpp collector/keeper.cpp name_space/register.cpp name_space/emptier.cpp
+          aggregated/register.cpp aggregated/follower.cpp
           quota/register.cpp quota/recounter.cpp account_tokens/register.cpp event_ttl/register.cpp event_ttl/ender.cpp
           service_addresses/register.cpp affinity_eviction/register.cpp controllers.cpp
   ALONE disruption/register.cpp node_health/register.cpp node_health/watcher.cpp taint_eviction/register.cpp

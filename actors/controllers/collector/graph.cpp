@@ -132,6 +132,22 @@ void graph::gone(const std::string& uid) {
   drop_if_unused(n);
 }
 
+void graph::lost(const std::string& uid) {
+  gone(uid);
+  if (auto at = by_uid_.find(uid); at != by_uid_.end()) {
+    auto& node = nodes_[at->second];
+    node.absent = false;
+    node.asked = !node.dependents.empty();
+    if (node.asked)
+      unseen_.push_back(at->second);
+  }
+}
+
+const identity* graph::shown(const std::string& uid) const {
+  auto at = by_uid_.find(uid);
+  return at != by_uid_.end() && nodes_[at->second].seen ? &nodes_[at->second].who : nullptr;
+}
+
 void graph::absent(const std::string& uid) {
   auto at = by_uid_.find(uid);
   if (at == by_uid_.end() || nodes_[at->second].seen)

@@ -43,6 +43,8 @@ public:
   // -- news -------------------------------------------------------------------
   void put(const control::resource& of, const api::metadata& meta);
   void gone(const std::string& uid);
+  /// It is shown no more, but may exist: `questions` names it if it owns anything.
+  void lost(const std::string& uid);
   /// The answer to a question: a linearizable get did not find this uid.
   void absent(const std::string& uid);
   /// Objects with an owner of a kind that nobody served, once: `put` them again when kinds came.
@@ -55,6 +57,8 @@ public:
   std::vector<identity> questions();
 
   // -- what a plan reads ------------------------------------------------------
+  /// Null: no informer shows it.
+  const identity* shown(const std::string& uid) const;
   owner_state state_of(const api::metadata& dependent, const api::owner& owner) const;
   std::vector<identity> dependents(const std::string& uid) const;
   /// A dependent that exists and holds up the owner's foreground deletion.

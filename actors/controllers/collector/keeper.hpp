@@ -1,5 +1,6 @@
 // The actor that runs the garbage collector for the kinds there are. Definitions of custom kinds
-// come and go: each has an informer of its own for as long as it is established.
+// come and go: each has an informer of its own for as long as it is established. So has each
+// kind of an aggregated API.
 #pragma once
 
 #include "actors/client/informer.hpp"
@@ -17,7 +18,7 @@ struct repeat {
   using local_only = void;
 };
 using keeper_actor = caf::typed_actor< //
-  proto::tell<client::informed>,       // definitions have changed
+  proto::tell<client::informed>,       // definitions or APIServices have changed
   proto::tell<settle>,                 // it has been quiet for a while
   proto::tell<repeat>>;                // say again who listens
 

@@ -1,3 +1,4 @@
+#include "actors/controllers/collector/inquiry.hpp"
 #include "actors/controllers/collector/keeper.hpp"
 #include "actors/controllers/collector/plan.hpp"
 #include "actors/controllers/registrations.hpp"
@@ -33,7 +34,16 @@ struct memory {
     return at == custom->kinds.end() ? std::nullopt : std::optional{at->second};
   }
 
+  std::optional<resource> followed(const resource& of) const {
+    if (custom)
+      for (const auto& [one, informer] : custom->informers)
+        if (one.plural == of.plural && one.group == of.group)
+          return one;
+    return std::nullopt;
+  }
+
   collector::graph graph;
+  collector::inquiry inquiry;
   std::shared_ptr<collector::custom_kinds_board> board; // null: there are none
   std::shared_ptr<const collector::custom_kinds_now> custom;
   std::map<std::string, collector::identity> named;
@@ -90,10 +100,7 @@ registration collector_controller(const schema::catalog& catalog, std::vector<re
   out.reads = std::move(watched);
   out.concerns = [known](const cache&, const resource& of, const api::object_ptr& now,
                          const api::object_ptr& before, keys& due) {
-    if (before && (!now || now->meta.uid != before->meta.uid))
-      known->graph.gone(before->meta.uid);
-    if (now)
-      known->graph.put(of, now->meta);
+    known->inquiry.learn(known->graph, of, now, before);
     known->hand_out(due);
   };
   out.plan = [known](const cache& c, const std::string& key, const moment&) -> actions {
@@ -122,13 +129,13 @@ registration collector_controller(const schema::catalog& catalog, std::vector<re
   };
   out.questions = [known] {
     std::vector<registration::question> all;
-    for (auto& q : known->graph.questions())
-      all.push_back({q.of, q.ns, q.name, q.uid});
+    auto followed = [&](const resource& of) { return known->followed(of); };
+    for (auto& [who, about] : known->inquiry.questions(known->graph, followed))
+      all.push_back({.of = who.of, .ns = who.ns, .name = who.name, .uid = who.uid, .about = about});
     return all;
   };
   out.answered = [known](const registration::question& q, const registration::reply& r, keys& due) {
-    if (!r.yes)
-      known->graph.absent(q.uid);
+    known->inquiry.hear(known->graph, {{q.of, q.ns, q.name, q.uid}, q.about}, r.yes);
     known->hand_out(due);
   };
   return out;

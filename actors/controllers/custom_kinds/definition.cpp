@@ -33,21 +33,17 @@ std::vector<std::string_view> elements(std::string_view array) {
 }
 
 /// The stored version while it is served, or the first that is; the stored one when none is.
-std::string best_version(std::string_view versions) {
-  std::string first;
+/// Those that are come into `served`.
+std::string best_version(std::string_view versions, std::vector<std::string>& served) {
   std::string stored;
   for (auto v : elements(versions)) {
-    auto served = api::peek_text(v, {"served"}) == "true";
     auto name = api::peek_text(v, {"name"});
-    if (api::peek_text(v, {"storage"}) == "true") {
-      if (served)
-        return name;
+    if (api::peek_text(v, {"storage"}) == "true")
       stored = name;
-    }
-    if (served && first.empty())
-      first = name;
+    if (api::peek_text(v, {"served"}) == "true")
+      served.push_back(name);
   }
-  return first.empty() ? stored : first;
+  return served.empty() || std::ranges::count(served, stored) > 0 ? stored : served.front();
 }
 
 } // namespace
@@ -77,7 +73,7 @@ result<definition> definition::from(const api::object& o) {
   }
   if (!out.established)
     return out;
-  if (auto version = best_version(api::peek_raw(spec, {"versions"}).value_or("[]"));
+  if (auto version = best_version(api::peek_raw(spec, {"versions"}).value_or("[]"), out.served);
       !version.empty())
     out.objects =
       control::resource{out.group, std::move(version), api::peek_text(out.names, {"plural"})};

@@ -28,6 +28,7 @@ struct definition {
   /// Where its objects are found: in a version that is served, the stored one if it is. Nothing: it
   /// was never established and has none.
   std::optional<control::resource> objects;
+  std::vector<std::string> served; // its versions, once it is established
   bool namespaced = false;
 
   static result<definition> from(const api::object& o);

@@ -1,5 +1,6 @@
 #include "actors/controllers/deployment/plan.hpp"
 #include "actors/controllers/registrations.hpp"
+#include "config/api/peek.hpp"
 #include "config/api/views/pod.hpp"
 
 namespace troupe::control {
@@ -24,8 +25,8 @@ void deployment_of_pod(const cache& c, const api::object_ptr& now, const api::ob
   if (owner == nullptr || owner->kind != "ReplicaSet")
     return;
   if (now) {
-    auto pod = c.view<views::pod>(of::pods, now);
-    if (!pod || !pod->ended())
+    auto phase = api::peek_text(*now->body, {"status", "phase"});
+    if (phase != "Succeeded" && phase != "Failed")
       return;
   }
   if (auto set = c.get(of::replica_sets, before.meta.ns, owner->name))
@@ -36,8 +37,8 @@ std::map<std::string, std::int64_t> running_pods(const cache& c,
                                                  const std::vector<views::replica_set>& sets) {
   std::map<std::string, std::int64_t> out;
   for (const auto& s : sets)
-    for (const auto& p : c.views<views::pod>(of::pods, c.owned(of::pods, s.meta.uid)))
-      out[s.meta.uid] += p.ended() ? 0 : 1;
+    for (const auto& p : c.owned_views<views::pod>(of::pods, s.meta.uid))
+      out[s.meta.uid] += p->ended() ? 0 : 1;
   return out;
 }
 

@@ -90,6 +90,8 @@ registration spared_pods_controller(const dependencies&) {
   out.reads = {of::pods};
   out.concerns = [](const cache& c, const resource&, const api::object_ptr& now,
                     const api::object_ptr&, keys& due) {
+    if (!now || now->body->find("DisruptionTarget") == std::string::npos)
+      return; // nearly all pods: no view is made or kept of them
     auto pod = c.view<views::pod>(of::pods, now);
     if (pod && disruption::may_be_spared(*pod))
       due.insert(key_of(now->meta));

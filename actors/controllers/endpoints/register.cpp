@@ -28,14 +28,14 @@ bool selects(const views::service& s, const api::string_map& labels) {
 
 void services_of_pod(const cache& c, const api::object& pod, keys& out) {
   for (const auto& o : c.in(of::services, pod.meta.ns))
-    if (auto s = c.view<views::service>(of::services, o); s && selects(*s, pod.meta.labels))
+    if (auto s = c.shared_view<views::service>(of::services, o); s && selects(*s, pod.meta.labels))
       out.insert(key_of(o->meta));
 }
 
 /// Services with a pod on one of the nodes.
 void touched(const cache& c, const std::set<std::string>& nodes, keys& due) {
   for (const auto& o : c.all(of::pods))
-    if (auto p = c.view<views::pod>(of::pods, o); p && nodes.contains(p->node))
+    if (auto p = c.shared_view<views::pod>(of::pods, o); p && nodes.contains(p->node))
       services_of_pod(c, *o, due);
 }
 

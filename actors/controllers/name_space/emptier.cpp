@@ -1,5 +1,7 @@
 #include "actors/controllers/name_space/emptier.hpp"
 
+#include "actors/controllers/aggregated/follower.hpp"
+#include "actors/controllers/aggregated/mirror.hpp"
 #include "actors/controllers/custom_kinds/definition.hpp"
 #include "actors/controllers/name_space/plan.hpp"
 #include "actors/controllers/shell/doomed.hpp"
@@ -27,6 +29,8 @@ struct round {
   std::size_t under_way = 0;
   std::vector<content> contents;
   std::vector<std::string> failures;
+  std::vector<std::string> undiscovered;
+  std::map<control::resource, aggregated::kind> elsewhere; // those of aggregated APIs
   std::deque<control::action> to_do;
 };
 using round_ptr = std::shared_ptr<round>;
@@ -85,26 +89,29 @@ void decide(pointer self, const round_ptr& r) {
   auto orders = plan({.now = self->now(),
                       .ns = std::move(*ns),
                       .contents = std::move(r->contents),
-                      .failures = std::move(r->failures)});
+                      .failures = std::move(r->failures),
+                      .undiscovered = std::move(r->undiscovered)});
   r->to_do.assign(orders.begin(), orders.end());
   perform(self, r);
 }
 
 /// Adds what one list shows; false: it is not a list.
-bool count(const control::resource& of, const api::response& listed, std::vector<content>& to) {
-  auto list = nlohmann::json::parse(listed.body ? *listed.body : "", nullptr, false);
-  if (!list.is_object() || !list.contains("items"))
+bool count(const control::resource& of, const api::response& listed, round& r) {
+  auto list = aggregated::read_page(*listed.body);
+  if (!list)
     return false;
+  auto singly = r.elsewhere.contains(of) && !r.elsewhere.at(of).all_at_once;
   content c{.of = of};
-  for (const auto& item : list["items"]) {
-    const auto& meta = item["metadata"];
+  for (const auto& o : list->objects) {
     ++c.objects;
-    c.untouched += meta.contains("deletionTimestamp") ? 0 : 1;
-    for (const auto& f : meta.value("finalizers", nlohmann::json::array()))
-      ++c.finalizers[f.get<std::string>()];
+    c.untouched += o->meta.deleted ? 0 : 1;
+    for (const auto& f : o->meta.finalizers)
+      ++c.finalizers[f];
+    if (singly && !o->meta.deleted)
+      c.one_by_one.push_back(o->meta.name);
   }
   if (c.objects > 0)
-    to.push_back(std::move(c));
+    r.contents.push_back(std::move(c));
   return true;
 }
 
@@ -126,7 +133,10 @@ void list_on(pointer self, const round_ptr& r) {
       .then([self, r, of](const result<client::called>& answer) {
         --r->under_way;
         auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
-        if (failed || !count(of, answer->answer, r->contents))
+        auto unserved =
+          failed && r->elsewhere.contains(of)
+          && (failed->reason == reason::not_found || failed->reason == reason::method_not_allowed);
+        if (failed ? !unserved : !count(of, answer->answer, *r))
           r->failures.push_back("listing " + of.plural + ": "
                                 + (failed ? failed->message : std::string{"not a list"}));
         if (r->to_list.empty() && r->under_way == 0)
@@ -229,6 +239,24 @@ void list_kinds(pointer self, const round_ptr& r) {
     });
 }
 
+void list_aggregated_kinds(pointer self, const round_ptr& r) {
+  aggregated::survey(aggregated::asker_of(self),
+                     [self, r](const result<aggregated::findings>& found) {
+                       if (!found) {
+                         r->failures.push_back("listing apiservices: " + found.error().message);
+                         return list_kinds(self, r);
+                       }
+                       for (const auto& [name, why] : found->silent)
+                         r->undiscovered.push_back(std::string{name}.append(": ").append(why));
+                       for (const auto& k : found->kinds)
+                         if (k.namespaced) {
+                           r->to_list.push_back(k.of);
+                           r->elsewhere.emplace(k.of, k);
+                         }
+                       list_kinds(self, r);
+                     });
+}
+
 void start(pointer self, const std::string& name) {
   auto& s = self->state;
   if (!self->fence() || !s.doomed.begin(name))
@@ -236,7 +264,7 @@ void start(pointer self, const std::string& name) {
   auto r = std::make_shared<round>();
   r->name = name;
   r->to_list = namespaced(*s.with.catalog());
-  list_kinds(self, r);
+  list_aggregated_kinds(self, r);
 }
 
 emptier_actor::behavior_type behave(pointer self, emptier_settings with) {

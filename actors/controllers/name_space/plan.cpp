@@ -51,8 +51,13 @@ std::vector<condition> conditions_of(const observed& o) {
   for (const auto& [name, n] : finalizers)
     held.push_back(name + " in " + std::to_string(n) + " resource instances");
   std::vector<condition> all;
-  set(all, o, "NamespaceDeletionDiscoveryFailure", false, "ResourcesDiscovered",
-      "All resources successfully discovered");
+  if (o.undiscovered.empty())
+    set(all, o, "NamespaceDeletionDiscoveryFailure", false, "ResourcesDiscovered",
+        "All resources successfully discovered");
+  else
+    set(all, o, "NamespaceDeletionDiscoveryFailure", true, "DiscoveryFailed",
+        "Discovery failed for some groups, " + std::to_string(o.undiscovered.size())
+          + " failing: " + join(o.undiscovered));
   set(all, o, "NamespaceDeletionGroupVersionParsingFailure", false, "ParsedGroupVersions",
       "All legacy kube types successfully parsed");
   if (o.failures.empty())
@@ -109,7 +114,7 @@ control::actions plan(const observed& o) {
               {{"phase", "Terminating"}, {"conditions", control::conditions_json(conditions, "")}}}}
           .dump(),
       .subresource = "status"});
-  if (o.contents.empty() && o.failures.empty()) {
+  if (o.contents.empty() && o.failures.empty() && o.undiscovered.empty()) {
     if (!out.empty()) // the status is written first: the object may be gone after this
       out.push_back(control::again{1ms});
     else
@@ -118,9 +123,14 @@ control::actions plan(const observed& o) {
   }
   bool pods = std::any_of(o.contents.begin(), o.contents.end(),
                           [](const auto& c) { return c.of == control::of::pods; });
-  for (const auto& c : o.contents)
-    if (c.untouched > 0 && (!pods || c.of == control::of::pods))
+  for (const auto& c : o.contents) {
+    if (c.untouched == 0 || (pods && c.of != control::of::pods))
+      continue;
+    if (c.one_by_one.empty())
       out.push_back(control::remove_all{.of = c.of, .ns = ns.meta.name});
+    for (const auto& name : c.one_by_one)
+      out.push_back(control::remove{.at = {.of = c.of, .ns = ns.meta.name, .name = name}});
+  }
   out.push_back(control::again{1s});
   return out;
 }

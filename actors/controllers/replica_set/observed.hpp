@@ -13,7 +13,8 @@ struct observed {
   std::uint64_t seed = 0; // of the names of new pods
   flavour as = flavour::replica_set;
   views::replica_set set;
-  std::vector<views::pod> pods;     // of its namespace: selected by it or controlled by it
+  /// Of its namespace: selected by it or controlled by it. None is null.
+  std::vector<std::shared_ptr<const views::pod>> pods;
   std::optional<failure> trouble{}; // why the last creation or deletion failed
   /// Active pods by node, of all sets with its owner; empty: its own alone are counted.
   std::map<std::string, std::int64_t> on_nodes{};

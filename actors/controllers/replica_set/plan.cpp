@@ -45,7 +45,8 @@ control::emit event(const observed& o, control::emit::kind what, std::string why
 pods claim(const observed& o, actions& out) {
   pods mine;
   auto owner = control::controlled_by(o.set.meta, api_version_of(o), kind_of(o));
-  for (const auto& p : o.pods) {
+  for (const auto& one : o.pods) {
+    const auto& p = *one;
     switch (control::tie_of(p.meta, o.set.meta, o.set.selector)) {
     case control::tie::adopt:
       if (!p.active())
@@ -169,9 +170,9 @@ void report(const observed& o, const views::replica_set::counts& now, actions& o
 duration pause_of(const observed& o) {
   std::vector<instant> failed;
   for (const auto& p : o.pods)
-    if (const auto* owner = p.meta.controller();
-        p.phase == "Failed" && p.meta.created && owner && owner->uid == o.set.meta.uid)
-      failed.push_back(*p.meta.created);
+    if (const auto* owner = p->meta.controller();
+        p->phase == "Failed" && p->meta.created && owner && owner->uid == o.set.meta.uid)
+      failed.push_back(*p->meta.created);
   return pause_after(std::move(failed), o.set.replicas, o.now);
 }
 
@@ -224,9 +225,14 @@ pods by_worth(const pods& all, instant now, std::map<std::string, std::int64_t> 
                       std::string_view{p.meta.uid},
                       std::string_view{p.meta.name}};
   };
-  auto out = all;
-  std::sort(out.begin(), out.end(),
-            [&](const auto* x, const auto* y) { return key(*x) < key(*y); });
+  std::vector<std::pair<decltype(key(*all[0])), const views::pod*>> ranked;
+  ranked.reserve(all.size());
+  for (const auto* p : all)
+    ranked.emplace_back(key(*p), p);
+  std::sort(ranked.begin(), ranked.end());
+  pods out;
+  for (const auto& [rank, p] : ranked)
+    out.push_back(p);
   return out;
 }
 

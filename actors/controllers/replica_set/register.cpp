@@ -31,8 +31,8 @@ std::map<std::string, std::int64_t> related_on_nodes(const cache& c, const resou
   if (!owner)
     return out;
   for (const auto& other : c.owned(sets, owner->uid))
-    for (const auto& o : c.owned(of::pods, other->meta.uid))
-      if (auto pod = c.shared_view<views::pod>(of::pods, o); pod && pod->active())
+    for (const auto& pod : c.owned_views<views::pod>(of::pods, other->meta.uid))
+      if (pod->active())
         ++out[pod->node];
   return out;
 }
@@ -56,12 +56,12 @@ registration controller(const resource& sets, replica_set::flavour as, std::stri
     auto set = c.view<views::replica_set>(sets, c.get(sets, ns, object_name));
     if (!set)
       return {};
-    auto pods = c.views<views::pod>(of::pods, c.owned(of::pods, set->meta.uid));
+    auto pods = c.owned_views<views::pod>(of::pods, set->meta.uid);
     for (const auto& o : c.orphans(of::pods, ns))
       if (set->selector.matches(o->meta.labels))
-        if (auto pod = c.view<views::pod>(of::pods, o))
-          pods.push_back(std::move(*pod));
-    auto active = std::count_if(pods.begin(), pods.end(), [](const auto& p) { return p.active(); });
+        if (auto pod = c.shared_view<views::pod>(of::pods, o))
+          pods.push_back(std::move(pod));
+    auto active = std::ranges::count_if(pods, &views::pod::active);
     auto on_nodes = active > set->replicas ? related_on_nodes(c, sets, *set)
                                            : std::map<std::string, std::int64_t>{};
     auto trouble = m.trouble;

@@ -3,6 +3,15 @@
 #include <algorithm>
 
 namespace troupe::control {
+namespace {
+
+bool same_controller(const api::object& a, const api::object& b) {
+  const auto* first = a.meta.controller();
+  const auto* second = b.meta.controller();
+  return first != nullptr && second != nullptr ? first->uid == second->uid : first == second;
+}
+
+} // namespace
 
 cache::cache(std::vector<resource> reads) {
   for (auto& r : reads)
@@ -14,12 +23,12 @@ std::pair<std::string, std::string> parts_of(const std::string& key) {
   return {key.substr(0, slash), key.substr(slash + 1)};
 }
 
-void cache::index(kind& k, const std::string& key, const api::object& o, bool in) {
+void cache::index(kind& k, std::string_view key, const api::object& o, const entry* e) {
   const auto* owner = o.meta.controller();
   auto& by = owner == nullptr ? k.orphans : k.owned;
   const auto& of = owner == nullptr ? o.meta.ns : owner->uid;
-  if (in) {
-    by[of].insert(key);
+  if (e != nullptr) {
+    by[of].emplace(key, e);
     return;
   }
   auto at = by.find(of);
@@ -34,15 +43,16 @@ void cache::put(const resource& of, const api::object_ptr& o, const change& tell
   auto k = kinds_.find(of);
   if (k == kinds_.end())
     return;
-  auto key = key_of(o->meta);
-  auto& e = k->second.objects[key];
+  auto& [key, e] = *k->second.objects.try_emplace(key_of(o->meta)).first;
   if (e.object && e.object->meta.version >= o->meta.version && e.object->meta.uid == o->meta.uid)
     return; // told again
   auto before = std::exchange(e.object, o);
   e.view = nullptr;
-  if (before)
-    index(k->second, key, *before, false);
-  index(k->second, key, *o, true);
+  auto moves = before && !same_controller(*before, *o);
+  if (moves)
+    index(k->second, key, *before, nullptr);
+  if (moves || !before)
+    index(k->second, key, *o, &e);
   tell(of, o, before);
 }
 
@@ -55,7 +65,7 @@ void cache::gone(const resource& of, const std::string& ns, const std::string& n
   if (at == k->second.objects.end())
     return;
   auto before = at->second.object;
-  index(k->second, at->first, *before, false);
+  index(k->second, at->first, *before, nullptr);
   k->second.objects.erase(at);
   tell(of, nullptr, before);
 }
@@ -118,34 +128,39 @@ std::vector<api::object_ptr> cache::in(const resource& of, const std::string& ns
   return out;
 }
 
-std::vector<api::object_ptr> cache::pick(const kind& k,
-                                         const std::map<std::string, std::set<std::string>>& by,
-                                         const std::string& what) {
+const cache::group& cache::members(const resource& of, groups kind::*by,
+                                   const std::string& which) const {
+  static const group none;
+  auto k = kinds_.find(of);
+  if (k == kinds_.end())
+    return none;
+  const auto& all = k->second.*by;
+  auto at = all.find(which);
+  return at == all.end() ? none : at->second;
+}
+
+std::vector<api::object_ptr> cache::objects_of(const group& some) {
   std::vector<api::object_ptr> out;
-  if (auto at = by.find(what); at != by.end())
-    for (const auto& key : at->second)
-      out.push_back(k.objects.at(key).object);
+  out.reserve(some.size());
+  for (const auto& [key, e] : some)
+    out.push_back(e->object);
   return out;
 }
 
 std::vector<api::object_ptr> cache::owned(const resource& of, const std::string& uid) const {
-  auto k = kinds_.find(of);
-  return k == kinds_.end() ? std::vector<api::object_ptr>{} : pick(k->second, k->second.owned, uid);
+  return objects_of(members(of, &kind::owned, uid));
 }
 
 std::vector<api::object_ptr> cache::orphans(const resource& of, const std::string& ns) const {
-  auto k = kinds_.find(of);
-  return k == kinds_.end() ? std::vector<api::object_ptr>{}
-                           : pick(k->second, k->second.orphans, ns);
+  return objects_of(members(of, &kind::orphans, ns));
 }
 
-cache::memo_ptr* cache::memo_of(const resource& of, const api::object& o) const {
+const cache::entry* cache::entry_of(const resource& of, const api::object& o) const {
   auto k = kinds_.find(of);
   if (k == kinds_.end())
     return nullptr;
   auto at = k->second.objects.find(key_of(o.meta));
-  return at == k->second.objects.end() || at->second.object.get() != &o ? nullptr
-                                                                        : &at->second.view;
+  return at == k->second.objects.end() || at->second.object.get() != &o ? nullptr : &at->second;
 }
 
 } // namespace troupe::control

@@ -13,6 +13,8 @@ namespace troupe::control {
 class cache {
 public:
   explicit cache(std::vector<resource> reads);
+  cache(cache&&) = default; // no copies: its indexes point into it
+  cache& operator=(cache&&) = default;
 
   /// What became of one object. Null `now`: it is gone; null `before`: it is new.
   using change = std::function<void(const resource& of, const api::object_ptr& now,
@@ -45,15 +47,17 @@ public:
   std::shared_ptr<const View> shared_view(const resource& of, const api::object_ptr& o) const {
     if (!o)
       return nullptr;
-    auto* known = memo_of(of, *o);
-    if (known != nullptr && *known)
-      return std::static_pointer_cast<const View>(*known);
-    auto parsed = View::from(*o);
-    if (!parsed)
-      return nullptr;
-    auto out = std::make_shared<const View>(std::move(*parsed));
-    if (known != nullptr)
-      *known = out;
+    const auto* known = entry_of(of, *o);
+    return known != nullptr ? view_of<View>(*known) : view_of<View>({.object = o});
+  }
+  /// The readable views of all that the owner with this uid controls.
+  template <class View>
+  std::vector<std::shared_ptr<const View>> owned_views(const resource& of,
+                                                       const std::string& uid) const {
+    std::vector<std::shared_ptr<const View>> out;
+    for (const auto& [key, e] : members(of, &kind::owned, uid))
+      if (auto v = view_of<View>(*e))
+        out.push_back(std::move(v));
     return out;
   }
   /// A copy of it.
@@ -78,18 +82,27 @@ private:
     api::object_ptr object;
     mutable memo_ptr view;
   };
+  using group = std::map<std::string_view, const entry*>; // some of a kind's objects
+  using groups = std::map<std::string, group>;
   struct kind {
     bool told = false;
-    std::map<std::string, entry> objects;                 // "namespace/name"
-    std::map<std::string, std::set<std::string>> owned;   // by controller's uid
-    std::map<std::string, std::set<std::string>> orphans; // by namespace
+    std::map<std::string, entry> objects; // "namespace/name"
+    groups owned;                         // by controller's uid
+    groups orphans;                       // by namespace
   };
 
-  memo_ptr* memo_of(const resource& of, const api::object& o) const;
-  void index(kind& k, const std::string& key, const api::object& o, bool in);
-  static std::vector<api::object_ptr> pick(const kind& k,
-                                           const std::map<std::string, std::set<std::string>>& by,
-                                           const std::string& what);
+  template <class View> static std::shared_ptr<const View> view_of(const entry& e) {
+    if (!e.view)
+      if (auto parsed = View::from(*e.object))
+        e.view = std::make_shared<const View>(std::move(*parsed));
+    return std::static_pointer_cast<const View>(e.view);
+  }
+  /// Null: `o` is not the version that is held.
+  const entry* entry_of(const resource& of, const api::object& o) const;
+  /// Enters `e` into the group of `o`; null: takes `key` out of it.
+  static void index(kind& k, std::string_view key, const api::object& o, const entry* e);
+  const group& members(const resource& of, groups kind::*by, const std::string& which) const;
+  static std::vector<api::object_ptr> objects_of(const group& some);
 
   std::map<resource, kind> kinds_;
 };

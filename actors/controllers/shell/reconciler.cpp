@@ -3,6 +3,7 @@
 #include "actors/client/steady.hpp"
 #include "actors/controllers/expectations.hpp"
 #include "actors/controllers/shell/event_budget.hpp"
+#include "actors/controllers/shell/questions.hpp"
 #include "actors/controllers/shell/recount.hpp"
 #include "actors/controllers/shell/requests.hpp"
 #include "actors/controllers/shell/work_queue.hpp"
@@ -22,6 +23,7 @@ constexpr std::size_t most_events = 256; // under way; what is said beyond them 
 constexpr duration turn = 10ms; // of planning; then the other actors of this thread have theirs
 constexpr duration long_plan = 2ms; // after one, its key lets news gather
 constexpr duration longest_gathering = 250ms;
+constexpr duration after_creating = 25ms; // what is new changes several times in a row
 
 /// One write with what is said of it.
 struct step {
@@ -163,6 +165,9 @@ void answered(pointer self, const performance_ptr& p, const step& what,
   } else {
     if (auto of = changes(what.what); of && r && s.known.reads(*of))
       s.awaited.expect(p->key, *of, r->answer.version, steady(self));
+    if (const auto* made = std::get_if<create>(&what.what);
+        made != nullptr && (made->of == of::pods || made->of == of::replica_sets))
+      s.gathers.try_emplace(p->key, steady(self) + after_creating);
     for (const auto& e : what.said)
       record(self, e);
   }
@@ -247,14 +252,7 @@ bool must_count(pointer self, const std::string& key, const actions& plan) {
   auto which = s.with.what.counts(s.known, key);
   if (!which)
     return false;
-  api::request r;
-  r.verb = api::verb::list;
-  r.group = which->of.group;
-  r.version = which->of.version;
-  r.resource = which->of.plural;
-  r.ns = which->ns;
-  r.options.label_selector = which->selector;
-  r.answer.transform = api::wanted::transform::partial_metadata_list;
+  auto r = request_for(*which);
   ++s.performing;
   self->ask(s.with.api, client::call{signed_by(self, std::move(r))}, client::call_deadline)
     .then([self, key, which](const result<client::called>& answer) {
@@ -276,37 +274,6 @@ bool must_count(pointer self, const std::string& key, const actions& plan) {
 }
 
 // -- questions ------------------------------------------------------------------
-
-api::request request_for(const registration::question& q) {
-  api::request r;
-  r.group = q.of.group;
-  r.version = q.of.version;
-  r.resource = q.of.plural;
-  r.ns = q.ns;
-  if (q.review.empty()) {
-    r.name = q.name;
-    if (q.scale)
-      r.subresource = "scale";
-    else
-      r.answer.transform = api::wanted::transform::partial_metadata;
-  } else {
-    r.verb = api::verb::create;
-    r.body = q.review;
-  }
-  return r;
-}
-
-registration::reply reply_of(const registration::question& q, const api::response& answer) {
-  if (!answer.body)
-    return {};
-  auto tree = nlohmann::json::parse(*answer.body, nullptr, false);
-  if (!tree.is_object())
-    return {};
-  if (!q.review.empty())
-    return {.yes = tree["status"].value("allowed", false)};
-  return {.yes = tree["metadata"].value("uid", "") == q.uid,
-          .replicas = tree.value("/spec/replicas"_json_pointer, std::int64_t{0})};
-}
 
 void ask_about(pointer self, registration::question q) {
   auto r = request_for(q);
@@ -443,7 +410,7 @@ void follow_kinds(pointer self) {
   auto before = std::exchange(s.more, now);
   keys concerned;
   for (const auto& [r, from] : before ? *before : none)
-    if (!now || !now->contains(r)) {
+    if (!now || !now->contains(r) || now->at(r) != from) {
       s.known.drop(r, [&](const resource& of, const auto& is, const auto& was) {
         s.with.what.concerns(s.known, of, is, was, concerned);
       });
@@ -452,7 +419,7 @@ void follow_kinds(pointer self) {
       s.told.erase(r);
     }
   for (const auto& [r, from] : now ? *now : none)
-    if (!before || !before->contains(r)) {
+    if (!before || !before->contains(r) || before->at(r) != from) {
       s.known.add(r);
       s.with.what.reads.push_back(r);
       s.with.informers.emplace(r, from);

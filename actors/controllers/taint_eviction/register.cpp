@@ -1,5 +1,6 @@
 #include "actors/controllers/registrations.hpp"
 #include "actors/controllers/taint_eviction/plan.hpp"
+#include "config/api/peek.hpp"
 
 namespace troupe::taint_eviction {
 namespace {
@@ -17,8 +18,12 @@ std::vector<views::taint> evicting(const views::node& n) {
 }
 
 std::vector<views::taint> evicting(const cache& c, const api::object_ptr& node) {
-  auto n = c.view<views::node>(of::nodes, node);
+  auto n = c.shared_view<views::node>(of::nodes, node);
   return n ? evicting(*n) : std::vector<views::taint>{};
+}
+
+std::string node_of(const api::object& pod) {
+  return api::peek_text(*pod.body, {"spec", "nodeName"});
 }
 
 void concerns(const cache& c, const control::resource& of, const api::object_ptr& now,
@@ -26,8 +31,7 @@ void concerns(const cache& c, const control::resource& of, const api::object_ptr
   if (!now)
     return;
   if (of == of::pods) {
-    auto p = c.view<views::pod>(of, now);
-    if (p && !p->node.empty() && !evicting(c, c.get(of::nodes, "", p->node)).empty())
+    if (!evicting(c, c.get(of::nodes, "", node_of(*now))).empty())
       due.insert(control::key_of(now->meta));
     return;
   }
@@ -36,7 +40,7 @@ void concerns(const cache& c, const control::resource& of, const api::object_ptr
   if (taints.empty() || (old && evicting(*old) == taints))
     return;
   for (const auto& o : c.all(of::pods))
-    if (auto p = c.view<views::pod>(of::pods, o); p && p->node == now->meta.name)
+    if (node_of(*o) == now->meta.name)
       due.insert(control::key_of(o->meta));
 }
 

@@ -1,6 +1,6 @@
 troupe_test(unit_actors_controllers
   SOURCES ${PROJECT_SOURCE_DIR}/tests/support/world.cpp expectations_test.cpp selection_test.cpp replica_set_test.cpp
-          deployment_test.cpp namespace_test.cpp endpoints_test.cpp collector_test.cpp
+          deployment_test.cpp namespace_test.cpp endpoints_test.cpp collector_test.cpp aggregated_test.cpp
           housekeeping_test.cpp role_aggregation_test.cpp volume_protection_test.cpp disruption_test.cpp quota_test.cpp certificates_test.cpp custom_kinds_test.cpp
           account_tokens_test.cpp event_ttl_test.cpp service_addresses_test.cpp affinity_eviction_test.cpp rest_test.cpp
           node_health_test.cpp suspicion_test.cpp taint_eviction_test.cpp

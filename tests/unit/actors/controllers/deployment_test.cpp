@@ -3,6 +3,7 @@
 #include "actors/controllers/deployment/rollout.hpp"
 #include "actors/controllers/replica_set/plan.hpp"
 #include "config/base/random.hpp"
+#include "tests/support/shared.hpp"
 #include "tests/support/world.hpp"
 
 #include <doctest/doctest.h>
@@ -46,8 +47,10 @@ observed look(const world& w, std::optional<failure> trouble = {}) {
 /// The ReplicaSet controller's part.
 void run_sets(world& w, std::uint64_t seed) {
   for (const auto& s : w.views<views::replica_set>(of::replica_sets, ns))
-    w.perform(replica_set::plan(
-      {.now = w.now, .seed = seed++, .set = s, .pods = w.views<views::pod>(of::pods, ns)}));
+    w.perform(replica_set::plan({.now = w.now,
+                                 .seed = seed++,
+                                 .set = s,
+                                 .pods = tests::shared(w.views<views::pod>(of::pods, ns))}));
 }
 
 /// The kubelet's part: what terminates goes, what was made becomes ready, `chance` in 4 each.

@@ -12,6 +12,7 @@
 #include "actors/controllers/taint_eviction/plan.hpp"
 #include "actors/scheduler/core.hpp"
 #include "tests/support/api_world.hpp"
+#include "tests/support/shared.hpp"
 
 #include <doctest/doctest.h>
 
@@ -84,8 +85,10 @@ struct real_api {
   actions sets() {
     actions out;
     for (const auto& s : views<views::replica_set>(of::replica_sets))
-      for (auto& a : replica_set::plan(
-             {.now = api.now, .seed = ++seed, .set = s, .pods = views<views::pod>(of::pods)}))
+      for (auto& a : replica_set::plan({.now = api.now,
+                     .seed = ++seed,
+                     .set = s,
+                     .pods = tests::shared(views<views::pod>(of::pods))}))
         out.push_back(a);
     return out;
   }

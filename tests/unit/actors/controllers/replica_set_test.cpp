@@ -1,5 +1,6 @@
 #include "actors/controllers/replica_set/plan.hpp"
 #include "config/base/random.hpp"
+#include "tests/support/shared.hpp"
 #include "tests/support/world.hpp"
 
 #include <doctest/doctest.h>
@@ -23,7 +24,7 @@ observed look(const world& w, std::optional<failure> trouble = {}, std::uint64_t
   return {.now = w.now,
           .seed = seed,
           .set = views::replica_set::from(w.get(of::replica_sets, ns, "web")).value(),
-          .pods = w.views<views::pod>(of::pods, ns),
+          .pods = tests::shared(w.views<views::pod>(of::pods, ns)),
           .trouble = std::move(trouble)};
 }
 

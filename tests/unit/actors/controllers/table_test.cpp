@@ -50,7 +50,8 @@ TEST_CASE("controllers: the setting decides who is in the leader's tree") {
   CHECK_FALSE(fewer.contains("deployment"));
   CHECK(fewer.size() == all.size() - 1);
   // What is no controller in Kubernetes cannot be switched off.
-  std::set<std::string> always{"affinity-eviction", "custom-kinds", "custom-objects", "event-ttl"};
+  std::set<std::string> always{"affinity-eviction", "api-services", "custom-kinds",
+                               "custom-objects", "event-ttl"};
   CHECK(running_actors{{"node-route"}}.actors == always);
   always.insert("replicaset");
   CHECK(running_actors{{"replicaset"}}.actors == always);
