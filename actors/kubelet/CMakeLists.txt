@@ -1,9 +1,11 @@
 # The pure part: what a pod needs, decided in values.
 troupe_module(actors_kubelet_pod
-  SOURCES pod/view.cpp pod/plan.cpp pod/memory.cpp pod/status.cpp pod/environment.cpp pod/make.cpp requests.cpp
+  SOURCES pod/amounts.cpp pod/view.cpp pod/plan.cpp pod/memory.cpp pod/status.cpp pod/environment.cpp pod/make.cpp requests.cpp
           pod/security.cpp pod/mounts.cpp pod/volumes.cpp pod/tokens.cpp pod/probes.cpp pod/base64.cpp pod/credentials.cpp node/limits.cpp node/pressure.cpp node/status.cpp
-  USES config_api runtime_base
+          pod/resize.cpp pod/restarts.cpp pod/huge_pages.cpp node/admission.cpp
+  USES config_api config_api_views runtime_base
   LINKS nlohmann_json::nlohmann_json)
+target_link_libraries(actors_kubelet_pod PRIVATE config_codec)
 
 troupe_module(kubelet_disks
   SOURCES disks/resolve.cpp disks/use.cpp disks/reports.cpp
@@ -11,11 +13,11 @@ troupe_module(kubelet_disks
 
 # The shells and the machine's driver.
 troupe_module(actors_kubelet
-  SOURCES engine/engine.cpp pod/worker.cpp pod/worker_steps.cpp pod/worker_start.cpp
+  SOURCES engine/engine.cpp pod/worker.cpp pod/worker_steps.cpp pod/worker_start.cpp pod/worker_images.cpp pod/worker_resize.cpp
           pod/worker_prepare.cpp pod/worker_probes.cpp pod/worker_status.cpp pod/worker_tokens.cpp
           pod/worker_disks.cpp disks/mounter.cpp disks/upkeep.cpp
-          node/agent.cpp recorder.cpp manager.cpp kubelet.cpp
-  ALONE manager.cpp pod/worker_start.cpp recorder.cpp
+          node/agent.cpp node/gauge.cpp recorder.cpp manager.cpp manager_room.cpp kubelet.cpp
+  ALONE pod/worker_start.cpp recorder.cpp
   USES actors_kubelet_pod actors_kernel actors_client config_api_views runtime_host)
 target_link_libraries(actors_kubelet PRIVATE kubelet_disks runtime_disks)
 

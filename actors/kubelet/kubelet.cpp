@@ -2,7 +2,7 @@
 
 #include "actors/kubelet/disks/upkeep.hpp"
 #include "actors/kubelet/manager.hpp"
-#include "actors/kubelet/node/agent.hpp"
+#include "actors/kubelet/node/gauge.hpp"
 #include "actors/kubelet/recorder.hpp"
 #include "actors/kubelet/requests.hpp"
 #include "config/api/views/local_volume.hpp"
@@ -27,6 +27,8 @@ std::shared_ptr<const node_facts> facts_of(const settings& with) {
   out->own_dns = with.machine.dns;
   out->memory_bytes = with.machine.memory_bytes;
   out->allocatable = allocatable_of(with.node, with.machine);
+  for (const auto& [page, bytes] : with.machine.huge_pages)
+    out->page_sizes.push_back(page);
   return out;
 }
 
@@ -74,7 +76,10 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
                 .manager = kernel::stable<manager_actor>(process),
                 .engine = kernel::stable<engine::engine_actor>(process),
                 .recorder = kernel::stable<recorder_actor>(process),
-                .facts = facts_of(with)};
+                .facts = facts_of(with),
+                .boards = std::make_shared<node_boards>(),
+                .reporter = kernel::stable<reporter_actor>(process)};
+  out.boards->allocatable.set(out.facts->allocatable);
   kernel::stable<kernel::supervisor_actor> pods(process);
 
   auto workers = std::make_shared<worker_settings>();
@@ -95,10 +100,11 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
                            .pods = pods,
                            .pod_informer = with.pod_informer,
                            .service_informer = with.service_informer,
-                           .allocatable = out.facts->allocatable,
+                           .boards = out.boards,
                            .max_pods = with.node.max_pods,
                            .static_api = with.static_api,
-                           .static_informer = with.static_informer};
+                           .static_informer = with.static_informer,
+                           .equip = with.equip};
   agent_settings speaks{.api = with.api,
                         .engine = out.engine,
                         .recorder = out.recorder,
@@ -107,7 +113,7 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
                         .host = with.host,
                         .node = with.node,
                         .network = with.network,
-                        .lacks_pids = with.lacks_pids,
+                        .boards = out.boards,
                         .update = with.status_update,
                         .report = with.status_report,
                         .lease_duration = with.lease_duration,
@@ -140,7 +146,10 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
      out.engine.slot()},
     {"recorder", restart::always,
      [records](const place& at) { return spawn_recorder(at, records); }, out.recorder.slot()},
-    {"node", restart::always, [speaks](const place& at) { return spawn_agent(at, speaks); }},
+    {"node", restart::always, [speaks](const place& at) { return spawn_agent(at, speaks); },
+     out.reporter.slot()},
+    {"gauge", restart::always,
+     [speaks, to = out.reporter.handle()](const place& at) { return spawn_gauge(at, speaks, to); }},
     {"work", restart::always, kernel::subtree(std::move(pod_tree))},
   };
   if (with.disk_driver) {

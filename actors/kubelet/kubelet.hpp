@@ -47,7 +47,8 @@ struct settings {
   /// What the API and pod_informer are to other pods (statics/keeper.hpp); null: no static pods.
   client::api_actor static_api;
   client::informer_actor static_informer;
-  std::shared_ptr<board<bool>> lacks_pids; // for the Node's status; null: never
+  /// Gives a container its devices (pod/worker.hpp); null: the node has no device plugins.
+  std::function<result<void>(const api::object&, runtime::container_config&)> equip;
 
   engine::driver_source driver;
   engine::pulls pulls = engine::pulls::together;
@@ -68,6 +69,8 @@ struct assembled {
   kernel::stable<engine::engine_actor> engine;
   kernel::stable<recorder_actor> recorder;
   std::shared_ptr<const node_facts> facts;
+  std::shared_ptr<node_boards> boards;
+  kernel::stable<reporter_actor> reporter;
 };
 
 assembled assemble(const kernel::process_ptr& process, settings with);

@@ -16,10 +16,11 @@ struct manager_settings {
   kernel::supervisor_actor pods;                  // under which the workers live
   client::informer_actor pod_informer;            // of this node's pods
   client::informer_actor service_informer;        // null: pods get no Service variables
-  amounts allocatable;
+  std::shared_ptr<node_boards> boards;
   std::uint32_t max_pods = 110;
   client::api_actor static_api;           // for the workers of static pods
   client::informer_actor static_informer; // null: there are none
+  decltype(worker_settings::equip) equip; // for the workers of pods that ask for devices
 };
 
 /// First child of the workers' supervisor: tells the manager of each incarnation of it.

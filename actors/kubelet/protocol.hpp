@@ -12,6 +12,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -55,6 +56,8 @@ struct end_pod {
   using local_only = void;
   std::string reason;
   std::string message;
+  std::optional<duration> grace{}; // at most, whatever the pod asks for; told again, the shorter
+  bool disrupts = false;           // no fault of the pod: it gets the condition DisruptionTarget
 };
 std::string traced_object(const pod_is& m);
 
@@ -112,6 +115,23 @@ struct found_pods {
 struct evict_pod {
   using local_only = void;
   std::string uid;
+  end_pod how;
+};
+/// A pod is to be resized: what it would ask for as a whole, with its overhead.
+struct ask_room {
+  using local_only = void;
+  std::string uid;
+  std::int64_t cpu_milli = 0;
+  std::int64_t memory_bytes = 0;
+};
+struct room_answer {
+  using local_only = void;
+  enum class verdict : std::uint8_t {
+    granted,    // and counted from now on
+    deferred,   // others have it; the worker gets look_again when some is given back
+    infeasible, // more than the node has
+  };
+  verdict is = verdict::granted;
   std::string message;
 };
 /// The workers' supervisor is new and has none: it needs them all again.
@@ -131,9 +151,18 @@ using manager_actor = caf::typed_actor< //
   proto::tell<worker_started>,          //
   proto::tell<pod_finished>,            //
   proto::tell<evict_pod>,               //
+  proto::ask<ask_room, room_answer>,    //
   proto::tell<workers_lost>,            //
   proto::ask<find_pods, found_pods>,    //
   proto::tell<housekeeping>,            //
   proto::tell<node_unread>>;
+
+// ---- node ----
+
+/// Something on the node's boards is new: its status is not to wait for the next look.
+struct node_changed {
+  using local_only = void;
+};
+using reporter_actor = caf::typed_actor<proto::tell<node_changed>>;
 
 } // namespace troupe::kubelet

@@ -77,10 +77,10 @@ std::string text_of(const json& tree) {
 void make_room(recorder_state& s) {
   if (s.known.size() < s.with.remembered)
     return;
-  auto oldest = std::min_element(s.known.begin(), s.known.end(), [](const auto& a, const auto& b) {
-    return a.second.used < b.second.used;
+  // Half of them at a time: most events are new ones, and none should pay for a search.
+  std::erase_if(s.known, [&](const auto& one) {
+    return s.clock - one.second.used >= s.with.remembered / 2;
   });
-  s.known.erase(oldest);
 }
 
 void pump(pointer self);

@@ -58,6 +58,8 @@ void core::put_pod(const views::pod_demand& d, instant now) {
   if (!here) {
     picture_.place(p, d.node);
     queue_.happened(some_pod_placed, now);
+  } else if (before != picture_.pod(p).shape) { // it may have shrunk
+    queue_.happened(some_pod_gone, now);
   }
   if (d.meta.deleted && !left)
     queue_.happened(some_pod_leaving, now);

@@ -3,6 +3,7 @@
 #include "actors/kernel/actor.hpp"
 #include "actors/kernel/trace/trace.hpp"
 
+#include <algorithm>
 #include <deque>
 #include <map>
 #include <set>
@@ -13,6 +14,13 @@ namespace {
 
 constexpr auto list_deadline = 5s;
 
+/// One pull for all who ask for the same name with the same credentials.
+struct shared_pull {
+  pull_image what;
+  std::vector<kernel::promise<made>> askers;
+  bool begun = false;
+};
+
 struct engine_state {
   engine_state() = default;
   std::shared_ptr<runtime::driver> driver;
@@ -20,8 +28,7 @@ struct engine_state {
   std::map<std::string, std::string> pods;   // uid by the id of a sandbox or container
   std::map<std::string, std::string> prints; // by uid: what the last list showed of that pod
   pulls how = pulls::together;
-  std::deque<std::function<void()>> waiting_pulls; // of one_by_one
-  bool pulling = false;
+  std::deque<shared_pull> queue; // in the order of asking: those under way are in front
   bool listing = false;
   bool lost = false; // something happened that nobody can name: list once more
 };
@@ -113,33 +120,69 @@ void note_change(pointer self, const runtime::change& change) {
   auto found = self->state.pods.find(change.id);
   if (found != self->state.pods.end())
     report(self, found->second);
-  else
+  else if (change.what != runtime::change::kind::started) // who starts it looks afterwards
     list_now(self);
 }
 
-void next_pull(pointer self) {
+/// Notes whose it is, so that news of it need no list of everything.
+runtime::reply<std::string> to_made_for(pointer self, std::string uid,
+                                        kernel::promise<made> later) {
+  return [self, me = caf::actor_cast<engine_actor>(self), uid = std::move(uid),
+          to = to_made(std::move(later))](result<std::string> r) {
+    if (r)
+      kernel::tell(me, driver_timer{[self, uid, id = *r] { self->state.pods[id] = uid; }});
+    to(std::move(r));
+  };
+}
+
+auto find_pull(engine_state& state, const pull_image& what) {
+  return std::ranges::find_if(state.queue, [&](const shared_pull& one) {
+    return one.what.name == what.name && one.what.auth == what.auth;
+  });
+}
+
+void begin_pulls(pointer self);
+
+void end_pull(pointer self, const pull_image& what, const result<std::string>& r) {
+  auto over = find_pull(self->state, what);
+  for (const auto& asker : over->askers)
+    to_made(asker)(r);
+  self->state.queue.erase(over);
+  begin_pulls(self);
+}
+
+void begin_pulls(pointer self) {
   auto& state = self->state;
-  if (state.pulling || state.waiting_pulls.empty())
-    return;
-  state.pulling = true;
-  auto begin = std::move(state.waiting_pulls.front());
-  state.waiting_pulls.pop_front();
-  begin();
+  auto most = state.how == pulls::together ? state.queue.size() : std::size_t(state.how);
+  for (std::size_t i = 0; i < std::min(most, state.queue.size()); ++i) {
+    if (std::exchange(state.queue[i].begun, true))
+      continue;
+    auto what = state.queue[i].what;
+    state.driver->pull(
+      what.name, what.auth,
+      [self, me = caf::actor_cast<engine_actor>(self), what](const result<std::string>& r) {
+        kernel::tell(me, driver_timer{[self, what, r] { end_pull(self, what, r); }});
+      });
+  }
 }
 
 void pull_in_turn(pointer self, const pull_image& what, kernel::promise<made> later) {
-  auto me = caf::actor_cast<engine_actor>(self);
-  self->state.waiting_pulls.push_back([self, me, what, later] {
-    self->state.driver->pull(what.name, what.auth,
-                             [self, me, to = to_made(later)](result<std::string> r) {
-                               to(std::move(r));
-                               kernel::tell(me, driver_timer{[self] { // on the actor again
-                                              self->state.pulling = false;
-                                              next_pull(self);
-                                            }});
-                             });
-  });
-  next_pull(self);
+  auto& queue = self->state.queue;
+  auto same = find_pull(self->state, what);
+  auto& one = same != queue.end() ? *same : queue.emplace_back(shared_pull{.what = what});
+  one.askers.push_back(std::move(later));
+  begin_pulls(self);
+}
+
+kernel::reply<progress> progress_of(pointer self, const std::string& name) {
+  const auto& queue = self->state.queue;
+  auto one = std::ranges::find_if(queue, [&](const auto& p) { return p.what.name == name; });
+  if (one != queue.end() && !one->begun)
+    return progress{.behind = static_cast<std::size_t>(one - queue.begin())};
+  auto later = self->promise<progress>();
+  self->state.driver->progress(answer_with<runtime::downloads>(
+    later, [](runtime::downloads all) { return progress{.of_node = all}; }));
+  return later;
 }
 
 actor_time time_of(pointer self) {
@@ -173,7 +216,7 @@ engine_actor::behavior_type engine(pointer self, const driver_source& source, pu
   return {
     [self](const run_sandbox& m) -> kernel::reply<made> {
       auto later = self->promise<made>();
-      self->state.driver->run_sandbox(m.config, to_made(later));
+      self->state.driver->run_sandbox(m.config, to_made_for(self, m.config.pod.uid, later));
       return later;
     },
     [self](const stop_sandbox& m) -> kernel::reply<kernel::done> {
@@ -188,7 +231,8 @@ engine_actor::behavior_type engine(pointer self, const driver_source& source, pu
     },
     [self](const create_container& m) -> kernel::reply<made> {
       auto later = self->promise<made>();
-      self->state.driver->create_container(m.sandbox_id, m.config, m.sandbox, to_made(later));
+      self->state.driver->create_container(m.sandbox_id, m.config, m.sandbox,
+                                           to_made_for(self, m.sandbox.pod.uid, later));
       return later;
     },
     [self](const start_container& m) -> kernel::reply<kernel::done> {
@@ -204,6 +248,11 @@ engine_actor::behavior_type engine(pointer self, const driver_source& source, pu
     [self](const remove_container& m) -> kernel::reply<kernel::done> {
       auto later = self->promise<kernel::done>();
       self->state.driver->remove_container(m.id, to_done(later));
+      return later;
+    },
+    [self](const update_container& m) -> kernel::reply<kernel::done> {
+      auto later = self->promise<kernel::done>();
+      self->state.driver->update_container(m.id, m.limits, to_done(later));
       return later;
     },
     [self](const reopen_log& m) -> kernel::reply<kernel::done> {
@@ -234,10 +283,15 @@ engine_actor::behavior_type engine(pointer self, const driver_source& source, pu
     },
     [self](const pull_image& m) -> kernel::reply<made> {
       auto later = self->promise<made>();
-      if (self->state.how == pulls::one_by_one)
-        pull_in_turn(self, m, later);
-      else
-        self->state.driver->pull(m.name, m.auth, to_made(later));
+      pull_in_turn(self, m, later);
+      return later;
+    },
+    [self](const ask_progress& m) { return progress_of(self, m.name); },
+    [self](const hold_image& m) -> kernel::reply<held_image> {
+      auto later = self->promise<held_image>();
+      self->state.driver->hold_image(
+        m.what, answer_with<std::vector<std::string>>(
+                  later, [](std::vector<std::string> all) { return held_image{std::move(all)}; }));
       return later;
     },
     [self](const list_images&) -> kernel::reply<images> {

@@ -20,7 +20,8 @@ struct actor_time {
 /// one that lives on the actor's time must be made anew.
 using driver_source = std::function<std::shared_ptr<runtime::driver>(const actor_time&)>;
 
-enum class pulls : std::uint8_t { together, one_by_one };
+/// How many images are pulled at once: any number, two of which have names.
+enum class pulls : std::uint32_t { together = 0, one_by_one = 1 };
 
 /// The driver is kept until the actor is gone.
 engine_actor spawn_engine(const kernel::place& at, driver_source source,

@@ -49,6 +49,13 @@ struct remove_container {
   std::string id;
 };
 
+/// While it runs.
+struct update_container {
+  using local_only = void;
+  std::string id;
+  runtime::resources limits;
+};
+
 /// After its log file was renamed away.
 struct reopen_log {
   using local_only = void;
@@ -85,6 +92,24 @@ struct pull_image {
   using local_only = void;
   std::string name;
   std::vector<runtime::credentials> auth; // tried in turn; none: as nobody
+};
+/// How far a pull_image has come.
+struct ask_progress {
+  using local_only = void;
+  std::string name;
+};
+struct progress {
+  using local_only = void;
+  std::size_t behind = 0; // pulls that it waits for; 0: it is under way
+  runtime::downloads of_node;
+};
+struct hold_image {
+  using local_only = void;
+  runtime::image_to_hold what;
+};
+struct held_image {
+  using local_only = void;
+  std::vector<std::string> layers; // directories, the top one first
 };
 struct list_images {
   using local_only = void;
@@ -180,11 +205,14 @@ using engine_actor = caf::typed_actor<        //
   proto::ask<start_container, kernel::done>,  //
   proto::ask<stop_container, kernel::done>,   //
   proto::ask<remove_container, kernel::done>, //
+  proto::ask<update_container, kernel::done>, //
   proto::ask<reopen_log, kernel::done>,       //
   proto::ask<inspect, inspected>,             //
   proto::ask<list, listed>,                   //
   proto::ask<find_image, found_image>,        //
   proto::ask<pull_image, made>,               //
+  proto::ask<ask_progress, progress>,         //
+  proto::ask<hold_image, held_image>,         //
   proto::ask<list_images, images>,            //
   proto::ask<exec, executed>,                 //
   proto::ask<open_exec, stream_at>,           //

@@ -1,7 +1,6 @@
 #include "actors/kubelet/node/agent.hpp"
 
 #include "actors/kernel/actor.hpp"
-#include "actors/kubelet/node/pressure.hpp"
 #include "actors/kubelet/requests.hpp"
 #include "config/api/peek.hpp"
 
@@ -32,12 +31,16 @@ struct agent_state {
   std::string uid;
   std::string sent; // the status that the API took
   instant sent_at{};
+  std::uint64_t looks = 0;
+  bool looking = false;
+  bool outdated = false; // by news that came during this look
 };
 using pointer = kernel::self_ptr<agent_actor, agent_state>;
 
 void next_look(pointer self) {
-  const auto& s = self->state;
-  self->after(s.was_ready ? s.with.update : s.with.hurry, agent_tick{});
+  auto& s = self->state;
+  s.looking = false;
+  self->after(s.was_ready && !s.outdated ? s.with.update : s.with.hurry, agent_tick{s.looks});
 }
 
 json parsed(std::string_view text) {
@@ -54,8 +57,8 @@ void report(pointer self) {
   auto& s = self->state;
   auto before = parsed(s.sent);
   auto status = node_status(s.with.node, s.reading, before, self->now());
-  auto ready =
-    s.reading.problem.empty() && s.reading.health.runtime_ready && s.reading.health.network_ready;
+  auto ready = s.reading.problem.empty() && s.reading.health.runtime_ready
+               && s.reading.health.network_ready && !s.reading.shuts_down;
   auto due = self->now() - s.sent_at >= s.with.report;
   if (!due && !differs(before, status))
     return next_look(self);
@@ -193,38 +196,26 @@ void look_at_runtime(pointer self) {
     });
 }
 
-/// One pod at a time: the next look shows whether that was enough.
-void relieve(pointer self) {
-  self->ask(self->state.with.engine, engine::ask_usage{}, runtime_deadline)
-    .then([self](const result<engine::usages>& used) {
-      if (!used)
-        return;
-      self->ask(self->state.with.manager, find_pods{}, runtime_deadline)
-        .then([self, used = used->all](const result<found_pods>& r) {
-          std::vector<pod> pods;
-          for (const auto& one : r ? r->all : std::vector<api::object_ptr>())
-            if (auto read = read_pod(*one))
-              pods.push_back(std::move(*read));
-          const auto& s = self->state;
-          if (auto next = plan_eviction(s.with.node, s.reading.machine, pods, used))
-            self->tell(s.with.manager, evict_pod{next->uid, next->message});
-        });
-    });
-}
-
 void look(pointer self) {
+  auto& s = self->state;
+  s.outdated = std::exchange(s.looking, true);
+  if (s.outdated)
+    return;
+  ++s.looks;
   if (const auto& network = self->state.with.network)
     self->state.reading.network = network->get();
-  if (const auto& lacks = self->state.with.lacks_pids)
-    self->state.reading.lacks_pids = lacks->get();
+  s.reading.pressed = s.with.boards->pressed.get();
+  s.reading.shuts_down = s.with.boards->shuts_down.get();
+  s.reading.devices = s.with.boards->devices.get();
   auto machine = self->state.with.host;
   kernel::run(
     *self, *self->state.with.files, [machine] { return machine->facts(); }, facts_deadline)
     .then([self](result<runtime::machine_facts> r) {
-      if (r)
+      if (r) {
         self->state.reading.machine = std::move(*r);
-      if (lacks_memory(self->state.with.node, self->state.reading.machine))
-        relieve(self);
+        self->state.with.boards->allocatable.set(
+          allocatable_of(self->state.with.node, self->state.reading.machine));
+      }
       look_at_runtime(self);
     });
 }
@@ -308,7 +299,11 @@ agent_actor::behavior_type agent(pointer self, const agent_settings& with) {
   if (!with.log_root.empty())
     self->after(with.log_period, log_tick{});
   return {
-    [self](const agent_tick&) { look(self); },
+    [self](const agent_tick& m) {
+      if (m.number == self->state.looks)
+        look(self);
+    },
+    [self](const node_changed&) { look(self); },
     [self](const lease_tick&) {
       if (self->state.registered)
         renew(self);

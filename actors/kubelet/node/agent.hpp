@@ -20,7 +20,7 @@ struct agent_settings {
   std::shared_ptr<runtime::host> host;
   node_settings node;
   std::shared_ptr<board<std::string>> network; // what of it fails now; null: nobody says
-  std::shared_ptr<board<bool>> lacks_pids;     // null: nobody counts
+  std::shared_ptr<node_boards> boards;
   duration update = 10s;         // lease and a look at the node (nodeStatusUpdateFrequency)
   duration report = 5min;        // status is sent at least so often (nodeStatusReportFrequency)
   duration lease_duration = 40s; // nodeLeaseDurationSeconds
@@ -33,6 +33,7 @@ struct agent_settings {
 
 struct agent_tick {
   using local_only = void;
+  std::uint64_t number = 0; // an older one is void
 };
 struct lease_tick {
   using local_only = void;
@@ -42,6 +43,7 @@ struct log_tick {
 };
 using agent_actor = caf::typed_actor< //
   proto::tell<agent_tick>,            //
+  proto::tell<node_changed>,          //
   proto::tell<lease_tick>,            //
   proto::tell<log_tick>>;
 

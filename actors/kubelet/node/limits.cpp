@@ -2,7 +2,6 @@
 
 #include "config/api/quantity.hpp"
 
-#include <algorithm>
 #include <array>
 #include <charconv>
 
@@ -10,10 +9,15 @@ namespace troupe::kubelet {
 
 namespace {
 
-constexpr std::array<std::string_view, 3> not_served = {"pid", "imagefs.available",
-                                                        "imagefs.inodesFree"};
+/// In the order of `scarce`.
+constexpr std::array signals{std::pair{"memory.available", &thresholds::memory},
+                             std::pair{"nodefs.available", &thresholds::disk},
+                             std::pair{"nodefs.inodesFree", &thresholds::inodes},
+                             std::pair{"imagefs.available", &thresholds::image_disk},
+                             std::pair{"imagefs.inodesFree", &thresholds::image_inodes},
+                             std::pair{"pid.available", &thresholds::pids}};
 
-failure unknown(const std::string& what, const std::string& name, const char* known) {
+failure unknown(const std::string& what, const std::string& name, const std::string& known) {
   return {.reason = reason::invalid,
           .message = what + " names \"" + name + "\", which is none of " + known};
 }
@@ -27,9 +31,10 @@ result<api::quantity> amount_of(const std::string& what, const std::string& name
   return read;
 }
 
-result<threshold> threshold_of(const std::string& name, const std::string& text) {
+result<threshold> threshold_of(const std::string& what, const std::string& name,
+                               const std::string& text) {
   if (!text.ends_with('%')) {
-    OR_RETURN(auto amount, amount_of("evictionHard", name, text));
+    OR_RETURN(auto amount, amount_of(what, name, text));
     return threshold{.amount = static_cast<std::uint64_t>(amount.units())};
   }
   double percent = 0;
@@ -37,11 +42,25 @@ result<threshold> threshold_of(const std::string& name, const std::string& text)
   auto [end, bad] = std::from_chars(text.data(), last, percent);
   if (bad != std::errc() || end != last || !(percent >= 0 && percent <= 100))
     return failure{.reason = reason::invalid,
-                   .message = "evictionHard: " + name + "=" + text + " is no share of 0% to 100%"};
+                   .message = what + ": " + name + "=" + text + " is no share of 0% to 100%"};
   return threshold{.percent = percent};
 }
 
+result<std::size_t> signal_named(const std::string& what, const std::string& name) {
+  std::string known;
+  for (std::size_t i = 0; i < signals.size(); ++i) {
+    if (name == signals.at(i).first)
+      return i;
+    known.append(i == 0 ? "" : ", ").append(signals.at(i).first);
+  }
+  return unknown(what, name, known);
+}
+
 } // namespace
+
+const threshold& thresholds::of(scarce what) const {
+  return this->*signals.at(static_cast<std::size_t>(what)).second;
+}
 
 result<amounts> reserved_of(const std::string& what, const std::map<std::string, std::string>& in) {
   amounts out;
@@ -53,44 +72,35 @@ result<amounts> reserved_of(const std::string& what, const std::map<std::string,
       out.memory_bytes = amount.units();
     else if (name == "ephemeral-storage")
       out.ephemeral_bytes = amount.units();
-    else if (name != "pid")
+    else if (name == "pid")
+      out.others[name] = amount.units();
+    else
       return unknown(what, name, "cpu, memory, ephemeral-storage, pid");
   }
   return out;
 }
 
 result<thresholds> thresholds_of(const std::map<std::string, std::string>& in) {
-  thresholds out{{}, {}, {}};
+  thresholds out{{}, {}, {}, {}};
   for (const auto& [name, text] : in) {
-    OR_RETURN(auto read, threshold_of(name, text));
-    if (name == "memory.available")
-      out.memory = read;
-    else if (name == "nodefs.available")
-      out.disk = read;
-    else if (name == "nodefs.inodesFree")
-      out.inodes = read;
-    else if (name == "pid.available")
-      out.pids = read;
-    else if (name != "imagefs.available" && name != "imagefs.inodesFree")
-      return unknown("evictionHard", name,
-                     "memory.available, nodefs.available, nodefs.inodesFree, imagefs.available, "
-                     "imagefs.inodesFree, pid.available");
+    OR_RETURN(auto index, signal_named("evictionHard", name));
+    OR_RETURN(out.*signals.at(index).second, threshold_of("evictionHard", name, text));
   }
   return out;
 }
 
-std::vector<std::string> without_effect(const std::string& what,
-                                        const std::map<std::string, std::string>& in,
-                                        const std::map<std::string, std::string>& standard) {
-  std::vector<std::string> out;
+result<std::map<scarce, soft_threshold>>
+soft_thresholds_of(const std::map<std::string, std::string>& in,
+                   const std::map<std::string, duration>& grace) {
+  std::map<scarce, soft_threshold> out;
   for (const auto& [name, text] : in) {
-    auto usual = standard.find(name);
-    if (std::ranges::find(not_served, name) != not_served.end()
-        && (usual == standard.end() || usual->second != text))
-      out.push_back("the setting " + what + " has no effect yet for " + name
-                    + (name.starts_with("imagefs")
-                         ? ": images are taken to lie on the disk of nodefs.available"
-                         : ": no process ids are kept back"));
+    OR_RETURN(auto index, signal_named("evictionSoft", name));
+    OR_RETURN(auto least, threshold_of("evictionSoft", name, text));
+    if (!grace.contains(name))
+      return failure{.reason = reason::invalid,
+                     .message = "evictionSoft names " + name + " without a grace period: add "
+                                + name + "=DURATION to evictionSoftGracePeriod"};
+    out[static_cast<scarce>(index)] = {least, grace.at(name)};
   }
   return out;
 }

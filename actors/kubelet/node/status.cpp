@@ -1,5 +1,7 @@
 #include "actors/kubelet/node/status.hpp"
 
+#include "config/api/quantity.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -12,13 +14,50 @@ using json = nlohmann::json;
 
 constexpr std::size_t most_images = 50; // nodeStatusMaxImages
 
+std::string binary_text(std::int64_t bytes) {
+  return api::quantity::of(bytes, api::quantity::form::binary_si).text();
+}
+
 json resource_list(const amounts& a, std::uint32_t pods) {
   auto cpu = a.cpu_milli % 1000 == 0 ? std::to_string(a.cpu_milli / 1000)
                                      : std::to_string(a.cpu_milli) + "m";
-  return {{"cpu", cpu},
-          {"memory", std::to_string(a.memory_bytes / 1024) + "Ki"},
-          {"ephemeral-storage", std::to_string(a.ephemeral_bytes / 1024) + "Ki"},
-          {"pods", std::to_string(pods)}};
+  json out{{"cpu", cpu},
+           {"memory", std::to_string(a.memory_bytes / 1024) + "Ki"},
+           {"ephemeral-storage", std::to_string(a.ephemeral_bytes / 1024) + "Ki"},
+           {"pods", std::to_string(pods)}};
+  for (const auto& [pages, bytes] : a.others)
+    out[pages] = binary_text(bytes);
+  return out;
+}
+
+/// Those of device plugins; and what somebody has added to the capacity is allocatable too.
+void add_extended(json& status, const device_counts& devices, const json& before) {
+  auto had = [&](const char* list) {
+    return before.contains(list) ? before[list] : json::object();
+  };
+  auto capacity = had("capacity");
+  auto names = had("allocatable");
+  names.update(capacity);
+  for (const auto& one : names.items())
+    if (one.key().find('/') != std::string::npos)
+      status["allocatable"][one.key()] = capacity[one.key()];
+  auto text = [](std::uint64_t n) {
+    return api::quantity::of(static_cast<std::int64_t>(n)).text();
+  };
+  for (const auto& [name, count] : devices) {
+    status["capacity"][name] = text(count.all);
+    status["allocatable"][name] = text(count.available);
+  }
+}
+
+json handlers_of(const runtime::health& health) {
+  json out;
+  for (const auto& h : health.handlers)
+    out.push_back(
+      {{"name", h.name},
+       {"features",
+        {{"recursiveReadOnlyMounts", h.read_only_below}, {"userNamespaces", h.own_users}}}});
+  return out;
 }
 
 struct verdict {
@@ -37,23 +76,24 @@ std::string ready_text(const runtime::machine_facts& machine) {
   return out;
 }
 
-std::vector<verdict> verdicts_of(const node_settings& settings, const node_reading& r) {
+std::vector<verdict> verdicts_of(const node_reading& r) {
   std::vector<verdict> out;
-  auto memory = r.machine.memory_available < settings.least.memory.of(r.machine.memory_bytes);
+  auto memory = r.pressed.memory;
   out.push_back({"MemoryPressure", memory,
                  memory ? "KubeletHasInsufficientMemory" : "KubeletHasSufficientMemory",
                  memory ? "kubelet has insufficient memory available"
                         : "kubelet has sufficient memory available"});
-  auto disk = r.machine.disk_available < settings.least.disk.of(r.machine.disk_bytes)
-              || r.machine.inodes_available < settings.least.inodes.of(r.machine.inodes);
+  auto disk = r.pressed.disk;
   out.push_back({"DiskPressure", disk, disk ? "KubeletHasDiskPressure" : "KubeletHasNoDiskPressure",
                  disk ? "kubelet has disk pressure" : "kubelet has no disk pressure"});
-  out.push_back({"PIDPressure", r.lacks_pids,
-                 r.lacks_pids ? "KubeletHasInsufficientPID" : "KubeletHasSufficientPID",
-                 r.lacks_pids ? "kubelet has insufficient PID available"
-                              : "kubelet has sufficient PID available"});
+  out.push_back({"PIDPressure", r.pressed.pids,
+                 r.pressed.pids ? "KubeletHasInsufficientPID" : "KubeletHasSufficientPID",
+                 r.pressed.pids ? "kubelet has insufficient PID available"
+                                : "kubelet has sufficient PID available"});
   std::string why;
-  if (!r.problem.empty())
+  if (r.shuts_down)
+    why = "node is shutting down";
+  else if (!r.problem.empty())
     why = "container runtime is down: " + r.problem;
   else if (!r.health.runtime_ready)
     why = "container runtime not ready: " + r.health.runtime_message;
@@ -132,60 +172,22 @@ json taint_of(const std::string& text) {
   return out;
 }
 
-void raise(amounts& to, const amounts& least) {
-  to.cpu_milli = std::max(to.cpu_milli, least.cpu_milli);
-  to.memory_bytes = std::max(to.memory_bytes, least.memory_bytes);
-  to.ephemeral_bytes = std::max(to.ephemeral_bytes, least.ephemeral_bytes);
-}
-
-/// A limit stands for a request that is not given.
-amounts request_of(const container& c) {
-  auto one = [](std::int64_t request, std::int64_t limit) {
-    return request != 0 ? request : limit;
-  };
-  return {one(c.requests.cpu_milli, c.limits.cpu_milli),
-          one(c.requests.memory_bytes, c.limits.memory_bytes),
-          one(c.requests.ephemeral_bytes, c.limits.ephemeral_bytes)};
-}
-
-struct host_port {
-  std::int32_t port = 0;
-  std::string protocol;
-  std::string address;
-};
-
-std::vector<host_port> host_ports(const pod& p) {
-  std::vector<host_port> out;
-  for (const auto* list : {&p.init, &p.containers})
-    for (const auto& c : *list)
-      for (const auto& port : c.ports) {
-        auto number = port.host_port != 0 ? port.host_port : p.host_network ? port.number : 0;
-        if (number != 0)
-          out.push_back({number, port.protocol, port.host_ip});
-      }
+/// Huge pages are no ordinary memory any more.
+std::int64_t memory_kept(const node_settings& settings, const runtime::machine_facts& machine) {
+  auto out = settings.reserved.memory_bytes;
+  for (const auto& [page, bytes] : machine.huge_pages)
+    out += bytes;
   return out;
-}
-
-bool collide(const host_port& a, const host_port& b) {
-  auto everywhere = [](const std::string& address) {
-    return address.empty() || address == "0.0.0.0";
-  };
-  return a.port == b.port && a.protocol == b.protocol
-         && (everywhere(a.address) || everywhere(b.address) || a.address == b.address);
-}
-
-refusal out_of(const std::string& what, std::int64_t requested, std::int64_t used,
-               std::int64_t capacity) {
-  return {"OutOf" + what,
-          "Node didn't have enough resource: " + what + ", requested: " + std::to_string(requested)
-            + ", used: " + std::to_string(used) + ", capacity: " + std::to_string(capacity)};
 }
 
 } // namespace
 
 amounts capacity_of(const runtime::machine_facts& machine) {
-  return {std::int64_t{machine.cpus} * 1000, static_cast<std::int64_t>(machine.memory_bytes),
-          static_cast<std::int64_t>(machine.disk_bytes)};
+  amounts out{std::int64_t{machine.cpus} * 1000, static_cast<std::int64_t>(machine.memory_bytes),
+              static_cast<std::int64_t>(machine.disk_bytes)};
+  for (const auto& [page, bytes] : machine.huge_pages)
+    out.others["hugepages-" + binary_text(page)] = bytes;
+  return out;
 }
 
 amounts allocatable_of(const node_settings& settings, const runtime::machine_facts& machine) {
@@ -195,9 +197,25 @@ amounts allocatable_of(const node_settings& settings, const runtime::machine_fac
     auto kept = reserved + static_cast<std::int64_t>(least.of(static_cast<std::uint64_t>(all)));
     return std::max<std::int64_t>(all - kept, 0);
   };
-  out.memory_bytes = left(out.memory_bytes, settings.reserved.memory_bytes, settings.least.memory);
+  out.memory_bytes = left(out.memory_bytes, memory_kept(settings, machine), settings.least.memory);
   out.ephemeral_bytes =
     left(out.ephemeral_bytes, settings.reserved.ephemeral_bytes, settings.least.disk);
+  return out;
+}
+
+runtime::group_to_limit limits_of_all(const node_settings& settings,
+                                      const runtime::machine_facts& machine) {
+  runtime::group_to_limit out{.memory_bytes = -1, .pids = -1};
+  if (!settings.holds_pods)
+    return out;
+  // Where all is reserved no limit could be kept.
+  auto rest = [](std::uint64_t all, std::int64_t kept) {
+    return std::cmp_less(kept, all) ? static_cast<std::int64_t>(all) - kept : -1;
+  };
+  if (settings.reserved.memory_bytes > 0)
+    out.memory_bytes = rest(machine.memory_bytes, memory_kept(settings, machine));
+  if (settings.reserved.others.contains("pid"))
+    out.pids = rest(machine.pids.all, settings.reserved.others.at("pid"));
   return out;
 }
 
@@ -236,13 +254,17 @@ json node_status(const node_settings& settings, const node_reading& r, const jso
   if (!settings.address.empty())
     addresses.push_back({{"type", "InternalIP"}, {"address", settings.address}});
   addresses.push_back({{"type", "Hostname"}, {"address", settings.name}});
-  return {{"capacity", resource_list(capacity_of(r.machine), settings.max_pods)},
-          {"allocatable", resource_list(allocatable_of(settings, r.machine), settings.max_pods)},
-          {"conditions", conditions_of(verdicts_of(settings, r), before, now)},
-          {"addresses", std::move(addresses)},
-          {"daemonEndpoints", {{"kubeletEndpoint", {{"Port", settings.port}}}}},
-          {"nodeInfo", std::move(info)},
-          {"images", images_of(r.images)}};
+  json out{{"capacity", resource_list(capacity_of(r.machine), settings.max_pods)},
+           {"allocatable", resource_list(allocatable_of(settings, r.machine), settings.max_pods)},
+           {"conditions", conditions_of(verdicts_of(r), before, now)},
+           {"addresses", std::move(addresses)},
+           {"daemonEndpoints", {{"kubeletEndpoint", {{"Port", settings.port}}}}},
+           {"nodeInfo", std::move(info)},
+           {"images", images_of(r.images)}};
+  if (!r.health.handlers.empty())
+    out["runtimeHandlers"] = handlers_of(r.health);
+  add_extended(out, r.devices, before);
+  return out;
 }
 
 bool differs(const json& a, const json& b) {
@@ -252,7 +274,9 @@ bool differs(const json& a, const json& b) {
         condition.erase("lastHeartbeatTime");
     return status;
   };
-  return plain(a) != plain(b);
+  auto after = a;
+  after.merge_patch(b);
+  return plain(a) != plain(after);
 }
 
 json new_lease(const node_settings& settings, const std::string& node_uid, duration lasts,
@@ -269,55 +293,6 @@ json new_lease(const node_settings& settings, const std::string& node_uid, durat
      {{"holderIdentity", settings.name},
       {"leaseDurationSeconds", std::chrono::duration_cast<std::chrono::seconds>(lasts).count()},
       {"renewTime", api::format_micro_time(now)}}}};
-}
-
-amounts requests_of(const pod& p) {
-  amounts sidecars;
-  amounts most; // while an init container runs, beside the sidecars before it
-  for (const auto& c : p.init) {
-    auto own = request_of(c);
-    if (is_sidecar(c)) {
-      sidecars += own;
-      raise(most, sidecars);
-    } else {
-      own += sidecars;
-      raise(most, own);
-    }
-  }
-  auto out = sidecars;
-  for (const auto& c : p.containers)
-    out += request_of(c);
-  raise(out, most);
-  return out;
-}
-
-std::optional<refusal> refuse(const pod& p, const std::vector<const pod*>& others,
-                              const amounts& allocatable, std::uint32_t max_pods,
-                              const std::map<std::string, std::string>& node_labels) {
-  for (const auto& [key, wanted] : p.node_selector) {
-    auto found = node_labels.find(key);
-    if (found == node_labels.end() || found->second != wanted)
-      return refusal{"NodeAffinity", "Predicate NodeAffinity failed: node(s) didn't match Pod's "
-                                     "node affinity/selector"};
-  }
-  amounts used;
-  auto ports = host_ports(p);
-  for (const auto* other : others) {
-    used += requests_of(*other);
-    for (const auto& theirs : host_ports(*other))
-      for (const auto& ours : ports)
-        if (collide(ours, theirs))
-          return refusal{"NodePorts", "Predicate NodePorts failed: node(s) didn't have free ports "
-                                      "for the requested pod ports"};
-  }
-  if (others.size() + 1 > max_pods)
-    return out_of("pods", 1, static_cast<std::int64_t>(others.size()), max_pods);
-  auto wants = requests_of(p);
-  if (wants.cpu_milli > 0 && used.cpu_milli + wants.cpu_milli > allocatable.cpu_milli)
-    return out_of("cpu", wants.cpu_milli, used.cpu_milli, allocatable.cpu_milli);
-  if (wants.memory_bytes > 0 && used.memory_bytes + wants.memory_bytes > allocatable.memory_bytes)
-    return out_of("memory", wants.memory_bytes, used.memory_bytes, allocatable.memory_bytes);
-  return std::nullopt;
 }
 
 } // namespace troupe::kubelet

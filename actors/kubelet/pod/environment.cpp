@@ -179,17 +179,22 @@ result<std::string> resource_of(const pod& p, const container& c, const from_res
     return unusable("container " + what.container + " not found");
   auto limits = what.resource.starts_with("limits.");
   const auto& given = limits ? of->limits : of->requests;
-  auto or_node = [&](std::int64_t own, std::int64_t node) {
-    return own == 0 && limits ? node : own;
+  auto in_force = [&](std::int64_t amounts::*part) { // no limit: the pod's, else the node's
+    if (given.*part != 0 || !limits)
+      return given.*part;
+    return p.limits.*part != 0 ? p.limits.*part : around.allocatable.*part;
   };
+  auto name = what.resource.substr(what.resource.find('.') + 1);
   api::quantity::wide nano = 0;
   constexpr api::quantity::wide unit = 1'000'000'000;
-  if (what.resource.ends_with(".cpu"))
-    nano = api::quantity::wide{or_node(given.cpu_milli, around.allocatable.cpu_milli)} * 1'000'000;
-  else if (what.resource.ends_with(".memory"))
-    nano = or_node(given.memory_bytes, around.allocatable.memory_bytes) * unit;
-  else if (what.resource.ends_with(".ephemeral-storage"))
-    nano = or_node(given.ephemeral_bytes, around.allocatable.ephemeral_bytes) * unit;
+  if (name == "cpu")
+    nano = api::quantity::wide{in_force(&amounts::cpu_milli)} * 1'000'000;
+  else if (name == "memory")
+    nano = in_force(&amounts::memory_bytes) * unit;
+  else if (name == "ephemeral-storage")
+    nano = in_force(&amounts::ephemeral_bytes) * unit;
+  else if (name.starts_with("hugepages-"))
+    nano = given.others.contains(name) ? given.others.at(name) * unit : 0;
   else
     return unusable("unsupported container resource: " + what.resource);
   OR_RETURN(auto divisor, api::quantity::parse(what.divisor.empty() ? "1" : what.divisor));

@@ -1,6 +1,7 @@
 #include "actors/kubelet/pod/make.hpp"
 
 #include "actors/kubelet/node/status.hpp"
+#include "actors/kubelet/pod/huge_pages.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -76,7 +77,7 @@ std::string pod_directory(const pod& p, const node_facts& node) {
 }
 
 std::string volume_directory(const pod& p, const volume& v, const node_facts& node) {
-  if (v.source == "hostPath")
+  if (v.source == "hostPath" || v.source == "image")
     return v.host_path;
   return pod_directory(p, node) + "/volumes/" + v.name;
 }
@@ -98,6 +99,18 @@ std::vector<std::string> groups_down_to(const pod& p, const node_facts& node) {
     for (auto& one : out)
       one = slice_of(one);
   return out;
+}
+
+/// Microseconds per 100 ms; 0: no limit.
+std::int64_t quota_for(std::int64_t cpu_milli) {
+  return cpu_milli == 0 ? 0 : std::max<std::int64_t>(cpu_milli * 100, 1000);
+}
+
+/// The name under which the cluster's DNS knows the pod; empty: none.
+std::string full_hostname_of(const pod& p, const node_facts& node) {
+  if (p.subdomain.empty() || !p.hostname_override.empty())
+    return {};
+  return hostname_of(p, node) + "." + p.subdomain + "." + p.meta.ns + ".svc." + node.cluster_domain;
 }
 
 std::int64_t shares_for(std::int64_t cpu_milli) {
@@ -128,13 +141,15 @@ std::vector<runtime::group_to_limit> limits_of(const pod& p, const node_facts& n
   if (node.allocatable.cpu_milli != 0)
     out.push_back({.path = groups.front(), .cpu_shares = shares_for(node.allocatable.cpu_milli)});
   auto class_ = qos_of(p);
-  auto asks = p.requests.cpu_milli != 0 ? p.requests.cpu_milli
-              : p.limits.cpu_milli != 0 ? p.limits.cpu_milli
-                                        : requests_of(p).cpu_milli;
+  auto asks = requests_of(p);
+  auto limit = [&](auto part) {
+    return p.limits.*part == 0 ? 0 : p.limits.*part + p.overhead.*part;
+  };
   out.push_back({.path = groups.back(),
-                 .cpu_shares = shares_for(asks),
-                 .cpu_quota = p.limits.cpu_milli * 100,
-                 .memory_bytes = p.limits.memory_bytes});
+                 .cpu_shares = shares_for(asks.cpu_milli),
+                 .cpu_quota = quota_for(limit(&amounts::cpu_milli)),
+                 .memory_bytes = limit(&amounts::memory_bytes),
+                 .huge_pages = page_limits(asks, {}, node)});
   if (class_ == qos::best_effort)
     out.push_back({.path = groups[1], .cpu_shares = shares_for(0)});
   else if (class_ == qos::burstable) // after the pod's own
@@ -142,9 +157,20 @@ std::vector<runtime::group_to_limit> limits_of(const pod& p, const node_facts& n
   return out;
 }
 
+runtime::remains remains_of_orphan(const std::string& uid, const node_facts& node) {
+  runtime::remains out{.directories = {node.pods_root + "/" + uid}, .logs = {node.log_root, uid}};
+  for (const auto* class_ : {"", "/burstable", "/besteffort"}) {
+    auto group = node.cgroup_root + "/kubepods" + class_ + "/pod" + uid;
+    out.cgroups.push_back(node.systemd ? slice_of(group) : group);
+  }
+  return out;
+}
+
 std::string hostname_of(const pod& p, const node_facts& node) {
   if (p.host_network)
     return node.name;
+  if (!p.hostname_override.empty())
+    return p.hostname_override;
   auto out = (p.hostname.empty() ? p.meta.name : p.hostname).substr(0, longest_hostname);
   while (!out.empty() && (out.back() == '-' || out.back() == '.'))
     out.pop_back();
@@ -163,9 +189,8 @@ std::string hosts_text(const pod& p, const node_facts& node,
                     "fe00::1\tip6-allnodes\n"
                     "fe00::2\tip6-allrouters\n";
   auto name = hostname_of(p, node);
-  auto full = p.subdomain.empty()
-                ? std::string()
-                : name + "." + p.subdomain + "." + p.meta.ns + ".svc." + node.cluster_domain + "\t";
+  auto full = full_hostname_of(p, node);
+  full += full.empty() ? "" : "\t";
   for (const auto& address : addresses)
     out += address + "\t" + full + name + "\n";
   if (p.host_network) // below what the node's own file says
@@ -185,7 +210,8 @@ runtime::sandbox_config make_sandbox(const pod& p, const node_facts& node, std::
   runtime::sandbox_config out;
   out.pod = {p.meta.name, p.meta.ns, p.meta.uid};
   out.attempt = attempt;
-  out.hostname = hostname_of(p, node);
+  auto full = p.full_hostname ? full_hostname_of(p, node) : std::string();
+  out.hostname = !full.empty() && full.size() <= longest_hostname + 1 ? full : hostname_of(p, node);
   out.log_directory = log_directory(p, node);
   out.dns = dns_of(p, node);
   if (!p.host_network)
@@ -219,11 +245,10 @@ runtime::resources resources_of(const pod& p, const container& c, std::uint64_t 
   runtime::resources out;
   auto request = c.requests.cpu_milli != 0 ? c.requests.cpu_milli : c.limits.cpu_milli;
   out.cpu_shares = shares_for(request);
-  if (c.limits.cpu_milli != 0) {
-    out.cpu_period = 100000;
-    out.cpu_quota = std::max<std::int64_t>(c.limits.cpu_milli * out.cpu_period / 1000, 1000);
-  }
-  out.memory_bytes = c.limits.memory_bytes;
+  // The pod's limits hold in any case; this way a program sees them in its own group.
+  out.cpu_quota = quota_for(c.limits.cpu_milli != 0 ? c.limits.cpu_milli : p.limits.cpu_milli);
+  out.cpu_period = out.cpu_quota != 0 ? 100000 : 0;
+  out.memory_bytes = c.limits.memory_bytes != 0 ? c.limits.memory_bytes : p.limits.memory_bytes;
   switch (qos_of(p)) {
   case qos::guaranteed: out.oom_score_adj = -997; break;
   case qos::best_effort: out.oom_score_adj = 1000; break;
@@ -269,6 +294,7 @@ result<runtime::container_config> make_container(const container_inputs& in) {
   out.input_once = in.c.input_once;
   out.tty = in.c.tty;
   out.resources = resources_of(in.p, in.c, in.node.memory_bytes);
+  out.resources.huge_pages = page_limits(in.c.limits, in.p.limits, in.node);
   out.ends = !is_sidecar(in.c)
              && std::any_of(in.p.init.begin(), in.p.init.end(),
                             [&](const auto& one) { return one.name == in.c.name; });

@@ -29,6 +29,7 @@ struct node_facts {
   runtime::dns_config own_dns; // the node's resolv.conf
   std::uint64_t memory_bytes = 0;
   amounts allocatable;
+  std::vector<std::int64_t> page_sizes; // bytes of each kind of huge pages that the machine knows
 };
 
 std::string log_directory(const pod& p, const node_facts& node);
@@ -44,6 +45,8 @@ std::string cgroup_of(const pod& p, const node_facts& node);
 std::string slice_of(const std::string& group);
 /// What of the processor the pod's group gets, and those above it.
 std::vector<runtime::group_to_limit> limits_of(const pod& p, const node_facts& node);
+/// All that a pod may have left of which only the uid is known.
+runtime::remains remains_of_orphan(const std::string& uid, const node_facts& node);
 /// At most 63 characters: longer names are cut.
 std::string hostname_of(const pod& p, const node_facts& node);
 /// Whether the pod's /etc/hosts is not just the node's.

@@ -36,7 +36,7 @@ void note_failure(memory& known, const container& c, waiting why, instant now) {
     tries.count(now, now);
     retry = tries.after(now);
   }
-  known.failed[c.name] = {std::move(why), now, retry};
+  known.failed[c.name] = {std::move(why), now, retry, c.image};
 }
 
 void note_sandbox_failure(memory& known, waiting why, instant now) {
@@ -54,7 +54,7 @@ const runtime::container_status* latest(const runtime::pod_state& seen, std::str
 const runtime::container_status* latest_in(const runtime::pod_state& seen,
                                            const std::string& sandbox_id, std::string_view name) {
   for (const auto& c : seen.containers)
-    if (c.name == name && c.sandbox_id == sandbox_id)
+    if (c.name == name && c.sandbox_id == sandbox_id && !c.superseded)
       return &c;
   return nullptr;
 }

@@ -69,7 +69,8 @@ result<std::vector<runtime::mount>> mounts_of(const container_inputs& in) {
        .read_only = m.read_only || !is_plain(*v), // what is shown is the kubelet's alone to write
        .spread = spread_of(m),
        .read_only_below = recursion_of(m),
-       .relabel = v->source != "hostPath"});
+       .relabel = v->source != "hostPath" && v->source != "image",
+       .keeps_owners = v->source == "image"}); // the kernel cannot shift those of an overlay
     own_hosts = own_hosts || m.path == "/etc/hosts";
     own_message = own_message || m.path == in.c.termination_message_path;
   }

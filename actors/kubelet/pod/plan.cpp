@@ -1,5 +1,8 @@
 #include "actors/kubelet/pod/plan.hpp"
 
+#include "actors/kubelet/pod/resize.hpp"
+#include "actors/kubelet/pod/restarts.hpp"
+
 #include <algorithm>
 
 namespace troupe::kubelet {
@@ -59,6 +62,7 @@ public:
 
 private:
   void end(kill_pod how, bool finish) {
+    how.grace = std::min(how.grace, known_.most_grace);
     if (anything_alive(seen_))
       out_.steps.emplace_back(std::move(how));
     else if (finish)
@@ -72,6 +76,8 @@ private:
       return;
     }
     sandbox_ = sandbox;
+    if (end_round() || resize())
+      return;
     for (const auto& c : pod_.ephemeral) // first: an init container may be what is debugged
       if (latest(seen_, c.name) == nullptr)
         start(c, nullptr);
@@ -79,6 +85,23 @@ private:
       for (const auto& c : pod_.containers)
         keep_running(c);
     collect_garbage();
+  }
+
+  /// True while something runs of a round that is over. It gets no grace.
+  bool end_round() {
+    for (const auto& c : seen_.containers)
+      if (c.superseded && is_running(c))
+        out_.steps.emplace_back(kill_container{c.id, c.name, 0s, "all containers restart"});
+    return !out_.steps.empty();
+  }
+
+  /// True when that comes before all else.
+  bool resize() {
+    if (known_.resize.due && known_.resize.retry > now_)
+      wake(known_.resize.retry);
+    else if (known_.resize.due)
+      out_.steps = plan_resize(pod_, seen_, known_.resize);
+    return !out_.steps.empty();
   }
 
   void renew_sandbox(const sandbox_status* old) {
@@ -153,6 +176,8 @@ private:
       hold_failed(c, failed->second);
       return;
     }
+    if (last != nullptr && last->superseded)
+      status = last;
     if (status != nullptr && status->state == container_state::exited) {
       auto tries = known_.crash.find(c.name);
       auto ready = tries == known_.crash.end() ? now_ : tries->second.after(status->finished);
@@ -176,7 +201,8 @@ private:
       if (now_ < settled)
         wake(settled);
       else
-        why = {"ImagePullBackOff", "Back-off pulling image \"" + c.image + "\": " + why.message};
+        why = {"ImagePullBackOff",
+               "Back-off pulling image \"" + failed.image + "\": " + why.message};
     }
     out_.held[c.name] = std::move(why);
   }
@@ -262,7 +288,8 @@ std::vector<std::vector<std::string>> kill_waves(const pod& p, const pod_state& 
 }
 
 bool may_start(const pod& p, const container& c, const container_status* last) {
-  if (last == nullptr || last->state != container_state::exited)
+  if (last == nullptr || last->state != container_state::exited || last->superseded
+      || rule_for(c, last->exit_code) != nullptr)
     return true;
   switch (effective_restart(p, c)) {
   case restart_policy::always: return true;

@@ -7,6 +7,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -40,7 +41,19 @@ struct failed_start {
   waiting why;
   instant at{};
   instant retry{};
+  std::string image; // that could not be pulled
   bool operator==(const failed_start&) const = default;
+};
+
+/// How far a change of CPU and memory has come (resize.hpp).
+struct resizing {
+  std::optional<waiting> pending; // why the node does not grant it: Deferred, Infeasible
+  bool due = false;               // what is in force is to be compared with the pod's sizes
+  bool granted = false;           // and is known to differ: the status says so
+  std::set<std::string> outgrown; // containers that restart for it, by id
+  std::string problem;            // of the last try
+  instant retry{};
+  bool operator==(const resizing&) const = default;
 };
 
 /// What the runtime cannot tell: lost with the kubelet, and then found out anew.
@@ -51,12 +64,15 @@ struct memory {
     failed;                            // by container name; cleared by a start that went well
   std::optional<failed_start> sandbox; // of the last sandbox
   backoff sandbox_tries;
+  resizing resize;
   /// Verdicts of probes, by container id. Absent: no result yet.
   std::map<std::string, bool> ready;
   std::map<std::string, bool> started;
   std::map<std::string, bool> alive;
   /// The kubelet's last word on a pod it will not run or ended itself: Evicted, OutOfcpu, ...
   std::optional<waiting> ended;
+  duration most_grace = duration::max(); // the node cannot wait longer for it
+  bool disrupted = false;                // it ended for the node's sake
   instant start{}; // when the kubelet took the pod on (status.startTime)
   bool operator==(const memory&) const = default;
 };
@@ -98,8 +114,13 @@ struct remove_sandbox {
 struct finish_deletion {
   bool operator==(const finish_deletion&) const = default;
 };
+/// Gives the pod's group its limits, and these running containers theirs.
+struct resize_pod {
+  std::map<std::string, runtime::resources> containers; // by id
+  bool operator==(const resize_pod&) const = default;
+};
 using step = std::variant<kill_pod, run_sandbox, start_container, kill_container, remove_container,
-                          remove_sandbox, finish_deletion>;
+                          remove_sandbox, finish_deletion, resize_pod>;
 
 struct plan {
   std::vector<step> steps;      // in order; after them, look and plan again
@@ -127,7 +148,7 @@ void note_sandbox_failure(memory& known, waiting why, instant now);
 
 /// The newest container of that name, of any sandbox; null: never created.
 const runtime::container_status* latest(const runtime::pod_state& seen, std::string_view name);
-/// Likewise, of that sandbox only.
+/// Likewise, of that sandbox only, and none that is superseded.
 const runtime::container_status* latest_in(const runtime::pod_state& seen,
                                            const std::string& sandbox_id, std::string_view name);
 /// Whose log is meant by a container's name: the newest run, or what lastState shows (`previous`:

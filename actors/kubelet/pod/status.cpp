@@ -1,5 +1,7 @@
 #include "actors/kubelet/pod/status.hpp"
 
+#include "config/api/quantity.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -35,6 +37,36 @@ json waits(const waiting& why) {
   if (!why.message.empty())
     out["message"] = why.message;
   return {{"waiting", std::move(out)}};
+}
+
+/// In powers of 2 or of 10, whichever is shorter: mostly what the spec says.
+std::string shortest_text(std::int64_t units) {
+  auto binary = api::quantity::of(units, api::quantity::form::binary_si).text();
+  auto decimal = api::quantity::of(units).text();
+  return binary.size() <= decimal.size() ? binary : decimal;
+}
+
+void put_amounts(json& out, const char* key, const amounts& all) {
+  if (all.cpu_milli != 0)
+    out[key]["cpu"] = api::quantity::of_milli(all.cpu_milli).text();
+  if (all.memory_bytes != 0)
+    out[key]["memory"] = shortest_text(all.memory_bytes);
+  if (all.ephemeral_bytes != 0)
+    out[key]["ephemeral-storage"] = shortest_text(all.ephemeral_bytes);
+  for (const auto& [name, amount] : all.others)
+    out[key][name] = shortest_text(amount);
+}
+
+/// Of a container or of the pod. `lagging`: its last status, while that is still what is in force.
+void put_sizes(json& out, const amounts& requests, const amounts& limits, const json* lagging) {
+  put_amounts(out, "allocatedResources", requests);
+  auto& in_force = out["resources"] = json::object();
+  if (lagging != nullptr && lagging->contains("resources")) {
+    in_force = (*lagging)["resources"];
+    return;
+  }
+  put_amounts(in_force, "requests", requests);
+  put_amounts(in_force, "limits", limits);
 }
 
 /// The dead container before `newest` of the same name.
@@ -77,6 +109,8 @@ public:
       out["message"] = known_.ended->message;
     }
     add_addresses(out);
+    if (pod_.requests != amounts{} || pod_.limits != amounts{})
+      put_sizes(out, pod_.requests, pod_.limits, known_.resize.due ? &before_ : nullptr);
     if (!known_.ended || !seen_.containers.empty()) {
       if (!pod_.init.empty())
         out["initContainerStatuses"] = containers(pod_.init);
@@ -133,6 +167,7 @@ private:
       out["imageID"] = newest->image_id;
       out["containerID"] = place_.runtime + "://" + newest->id;
     }
+    put_sizes(out, c.requests, c.limits, known_.resize.due ? said_of(out) : nullptr);
     auto shown = state(c, newest);
     auto waits_now = shown.contains("waiting");
     out["state"] = std::move(shown);
@@ -145,12 +180,30 @@ private:
     return out;
   }
 
+  /// The last status of the same run of a container; null: none.
+  const json* said_of(const json& status) const {
+    for (const auto* list : {"containerStatuses", "initContainerStatuses"})
+      if (before_.contains(list) && status.contains("containerID"))
+        for (const auto& old : before_[list])
+          if (old.contains("containerID") && old["containerID"] == status["containerID"])
+            return &old;
+    return nullptr;
+  }
+
+  bool starts_over(const container& c) const {
+    const auto* newest = latest(seen_, c.name);
+    return newest != nullptr && newest->superseded && !pod_.meta.deleted
+           && !is_over(pod_, seen_, known_);
+  }
+
   json state(const container& c, const container_status* newest) const {
     if (newest != nullptr && newest->state == container_state::running)
       return {{"running", {{"startedAt", time_or_null(newest->started)}}}};
     auto held = next_.held.find(c.name);
     if (held != next_.held.end())
       return waits(held->second);
+    if (starts_over(c))
+      return waits({"RestartingAllContainers", {}});
     if (newest != nullptr && newest->state == container_state::exited)
       return terminated(*newest, place_);
     if (newest != nullptr && newest->state == container_state::unknown && !starts(c)) {
@@ -180,7 +233,7 @@ private:
                             [&](const auto& i) { return &i == &c && !is_sidecar(i); });
     if (init)
       return newest != nullptr && newest->state == container_state::exited
-             && newest->exit_code == 0;
+             && newest->exit_code == 0 && !newest->superseded;
     auto ephemeral = std::any_of(pod_.ephemeral.begin(), pod_.ephemeral.end(),
                                  [&](const auto& e) { return &e == &c; });
     return !ephemeral && is_ready(c, newest, known_);
@@ -206,8 +259,25 @@ private:
     if (ready && !gate.empty())
       why = {"ReadinessGatesNotReady", gate};
     add(out, "Ready", why.reason.empty(), why);
+    if (known_.ended && known_.disrupted)
+      add(out, "DisruptionTarget", true, {"TerminationByKubelet", known_.ended->message});
+    if (!over)
+      add_passing(out);
     keep_foreign(out);
     return out;
+  }
+
+  void add_passing(json& out) const {
+    const auto& resize = known_.resize;
+    if (resize.pending)
+      add(out, "PodResizePending", true, *resize.pending);
+    if (resize.granted)
+      add(out, "PodResizeInProgress", true,
+          {resize.problem.empty() ? "" : "Error", resize.problem});
+    auto waits_for_it = [this](const container& c) { return starts_over(c); };
+    if (std::ranges::any_of(pod_.init, waits_for_it)
+        || std::ranges::any_of(pod_.containers, waits_for_it))
+      add(out, "AllContainersRestarting", true, {"ContainerExited", {}});
   }
 
   void add_initialized(json& out) const {
@@ -294,7 +364,7 @@ private:
       auto ours = std::any_of(out.begin(), out.end(), [&](const json& made) {
         return made["type"].get<std::string>() == condition.value("type", std::string());
       });
-      if (!ours)
+      if (!ours && std::ranges::count(passing_conditions, condition.value("type", "")) == 0)
         out.push_back(condition);
     }
   }
@@ -328,7 +398,7 @@ tally count(const pod& p, const pod_state& seen) {
       ++out.running;
     } else {
       ++out.stopped;
-      if (status->state == container_state::exited && status->exit_code == 0)
+      if (status->state == container_state::exited && status->exit_code == 0 && !status->superseded)
         ++out.succeeded;
     }
   }

@@ -11,6 +11,10 @@
 
 namespace troupe::kubelet {
 
+/// Conditions that are there only while they hold.
+inline constexpr std::string_view passing_conditions[] = {"PodResizePending", "PodResizeInProgress",
+                                                          "AllContainersRestarting"};
+
 struct node_place {
   std::string address;                // the node's
   std::string runtime = "containerd"; // the scheme of container ids

@@ -1,6 +1,8 @@
 #include "actors/kubelet/pod/view.hpp"
 
+#include "config/api/peek.hpp"
 #include "config/api/quantity.hpp"
+#include "config/codec/json.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -73,7 +75,11 @@ amounts read_amounts(const json& in) {
     auto parsed = api::quantity::parse(found.is_string() ? found.get<std::string>() : found.dump());
     return parsed ? *parsed : api::quantity();
   };
-  return {of("cpu").milli(), of("memory").units(), of("ephemeral-storage").units()};
+  amounts out{of("cpu").milli(), of("memory").units(), of("ephemeral-storage").units()};
+  for (const auto& [name, amount] : in.items())
+    if (name.starts_with("hugepages-") || name.find('/') != std::string::npos)
+      out.others[name] = of(name.c_str()).units();
+  return out;
 }
 
 env_var read_env(const json& in) {
@@ -180,6 +186,28 @@ std::optional<restart_policy> read_restart(const json& in) {
                                  : restart_policy::always;
 }
 
+restart_rule read_rule(const json& in) {
+  const auto& codes = at(in, "exitCodes");
+  return {text(in, "action") == "RestartAllContainers", text(codes, "operator") != "NotIn",
+          value(codes, "values", std::vector<std::int32_t>())};
+}
+
+bool restarts_for(const json& in, std::string_view resource) {
+  const auto& all = at(in, "resizePolicy");
+  return std::any_of(all.begin(), all.end(), [&](const json& one) {
+    return text(one, "resourceName") == resource
+           && text(one, "restartPolicy") == "RestartContainer";
+  });
+}
+
+std::optional<pull_policy> read_pull(const std::string& policy) {
+  if (policy.empty())
+    return std::nullopt;
+  return policy == "Always"  ? pull_policy::always
+         : policy == "Never" ? pull_policy::never
+                             : pull_policy::if_not_present;
+}
+
 /// Of what a change means another container: name and image. (Other fields cannot change, or change
 /// in place.) FNV-1a, 64 bits.
 std::string hash_of(std::string_view name, std::string_view image) {
@@ -200,10 +228,7 @@ container read_container(const json& in) {
   container out;
   out.name = text(in, "name");
   out.image = text(in, "image");
-  if (auto pull = text(in, "imagePullPolicy"); !pull.empty())
-    out.pull = pull == "Always"  ? pull_policy::always
-               : pull == "Never" ? pull_policy::never
-                                 : pull_policy::if_not_present;
+  out.pull = read_pull(text(in, "imagePullPolicy"));
   out.command = texts(in, "command");
   out.args = texts(in, "args");
   out.working_dir = text(in, "workingDir");
@@ -218,6 +243,9 @@ container read_container(const json& in) {
   out.input_once = value(in, "stdinOnce", false);
   out.tty = value(in, "tty", false);
   out.restart = read_restart(in);
+  out.restart_rules = each(in, "restartPolicyRules", read_rule);
+  out.restarts_for_cpu = restarts_for(in, "cpu");
+  out.restarts_for_memory = restarts_for(in, "memory");
   out.liveness = read_probe(at(in, "livenessProbe"));
   out.readiness = read_probe(at(in, "readinessProbe"));
   out.startup = read_probe(at(in, "startupProbe"));
@@ -245,6 +273,9 @@ volume read_volume(const json& in) {
       if (auto limit = text(source, "sizeLimit"); !limit.empty())
         if (auto size = api::quantity::parse(limit))
           out.size_limit = size->units();
+    } else if (key == "image") {
+      out.image = text(source, "reference");
+      out.pull = read_pull(text(source, "pullPolicy"));
     } else {
       out.json = source.dump();
     }
@@ -295,6 +326,8 @@ void read_spec(const json& spec, pod& out) {
   out.service_account = text(spec, "serviceAccountName", "default");
   out.hostname = text(spec, "hostname");
   out.subdomain = text(spec, "subdomain");
+  out.hostname_override = text(spec, "hostnameOverride");
+  out.full_hostname = value(spec, "setHostnameAsFQDN", false);
   out.host_network = value(spec, "hostNetwork", false);
   out.host_pid = value(spec, "hostPID", false);
   out.host_ipc = value(spec, "hostIPC", false);
@@ -311,6 +344,7 @@ void read_spec(const json& spec, pod& out) {
     each(spec, "imagePullSecrets", [](const json& in) { return text(in, "name"); });
   out.requests = read_amounts(at(at(spec, "resources"), "requests"));
   out.limits = read_amounts(at(at(spec, "resources"), "limits"));
+  out.overhead = read_amounts(at(spec, "overhead"));
   read_dns(spec, out);
   read_pod_security(at(spec, "securityContext"), out);
   read_placement(spec, out);
@@ -330,8 +364,8 @@ result<pod> read_pod(const api::object& of) {
   try {
     pod out;
     out.meta = of.meta;
-    auto tree = json::parse(*of.body);
-    read_spec(at(tree, "spec"), out);
+    OR_RETURN(auto spec, codec::read_json(api::peek_raw(*of.body, {"spec"}).value_or("{}")));
+    read_spec(spec, out);
     out.is_static = of.meta.annotations.contains("kubernetes.io/config.mirror");
     return out;
   } catch (const json::exception& e) {
@@ -339,7 +373,42 @@ result<pod> read_pod(const api::object& of) {
   }
 }
 
+pod as_allocated(pod p, const api::object& of) {
+  if (!api::peek_raw(*of.body, {"status", "startTime"}))
+    return p;
+  auto status = json::parse(api::peek_raw(*of.body, {"status"}).value_or(""), nullptr, false);
+  auto take = [](const json& said, amounts& to) {
+    auto from = read_amounts(said);
+    to.cpu_milli = from.cpu_milli;
+    to.memory_bytes = from.memory_bytes;
+  };
+  auto take_all = [&](const char* list, std::vector<container>& all) {
+    for (const auto& one : at(status, list))
+      for (auto& c : all)
+        if (one.contains("resources") && text(one, "name") == c.name) {
+          take(at(one, "allocatedResources"), c.requests);
+          take(at(at(one, "resources"), "limits"), c.limits);
+        }
+  };
+  take_all("initContainerStatuses", p.init);
+  take_all("containerStatuses", p.containers);
+  if (const auto& own = at(status, "resources"); !own.is_null()) {
+    take(at(own, "requests"), p.requests);
+    take(at(own, "limits"), p.limits);
+  }
+  return p;
+}
+
 namespace {
+
+pull_policy usual_pull(std::string_view image) {
+  if (image.find('@') != std::string_view::npos)
+    return pull_policy::if_not_present;
+  auto name = image.substr(image.rfind('/') + 1);
+  auto colon = name.find(':');
+  auto tag = colon == std::string_view::npos ? "latest" : name.substr(colon + 1);
+  return tag == "latest" ? pull_policy::always : pull_policy::if_not_present;
+}
 
 bool anything_in(const amounts& a) { return a.cpu_milli + a.memory_bytes != 0; }
 
@@ -373,15 +442,7 @@ std::string_view to_string(qos class_) {
   }
 }
 
-pull_policy effective_pull(const container& c) {
-  if (c.pull)
-    return *c.pull;
-  if (c.image.find('@') != std::string::npos)
-    return pull_policy::if_not_present;
-  auto name = std::string_view(c.image).substr(c.image.rfind('/') + 1);
-  auto colon = name.find(':');
-  auto tag = colon == std::string_view::npos ? "latest" : name.substr(colon + 1);
-  return tag == "latest" ? pull_policy::always : pull_policy::if_not_present;
-}
+pull_policy effective_pull(const container& c) { return c.pull.value_or(usual_pull(c.image)); }
+pull_policy effective_pull(const volume& v) { return v.pull.value_or(usual_pull(v.image)); }
 
 } // namespace troupe::kubelet

@@ -8,6 +8,7 @@
 #include "runtime/base/types.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <variant>
@@ -64,11 +65,14 @@ struct amounts {
   std::int64_t cpu_milli = 0;
   std::int64_t memory_bytes = 0;
   std::int64_t ephemeral_bytes = 0;
+  std::map<std::string, std::int64_t> others; // hugepages-2Mi in bytes, example.com/gpu in pieces
   bool operator==(const amounts&) const = default;
   amounts& operator+=(const amounts& more) {
     cpu_milli += more.cpu_milli;
     memory_bytes += more.memory_bytes;
     ephemeral_bytes += more.ephemeral_bytes;
+    for (const auto& [name, amount] : more.others)
+      others[name] += amount;
     return *this;
   }
 };
@@ -147,6 +151,14 @@ struct probe {
   bool operator==(const probe&) const = default;
 };
 
+/// Of restartPolicyRules: exit codes after which the restart policy does not count.
+struct restart_rule {
+  bool all = false;   // every container of the pod starts over, not this one alone
+  bool listed = true; // In; else NotIn
+  std::vector<std::int32_t> codes;
+  bool operator==(const restart_rule&) const = default;
+};
+
 struct container {
   std::string name;
   std::string image;
@@ -165,6 +177,9 @@ struct container {
   bool input_once = false;
   bool tty = false;
   std::optional<restart_policy> restart; // of an init container, always: a sidecar
+  std::vector<restart_rule> restart_rules;
+  bool restarts_for_cpu = false; // resizePolicy
+  bool restarts_for_memory = false;
   std::optional<probe> liveness;
   std::optional<probe> readiness;
   std::optional<probe> startup;
@@ -183,10 +198,12 @@ struct volume {
   std::string source;    // the name of its kind: emptyDir, hostPath, configMap, ...
   std::string host_path; // of hostPath
   std::string host_path_type;
-  std::string medium; // of emptyDir: Memory
+  std::string medium; // of emptyDir: Memory, HugePages, HugePages-2Mi
   std::int64_t size_limit = 0;
   /// Of configMap, secret, downwardAPI and projected: the source as JSON.
   std::string json;
+  std::string image; // of image: its reference
+  std::optional<pull_policy> pull;
   bool operator==(const volume&) const = default;
 };
 
@@ -223,6 +240,8 @@ struct pod {
   std::string service_account;
   std::string hostname;
   std::string subdomain;
+  std::string hostname_override;
+  bool full_hostname = false; // setHostnameAsFQDN
   bool host_network = false;
   bool host_pid = false;
   bool host_ipc = false;
@@ -235,6 +254,7 @@ struct pod {
   std::vector<host_alias> aliases;
   amounts requests;          // of the pod as a whole (spec.resources)
   amounts limits;            // likewise
+  amounts overhead;          // of its RuntimeClass
   security_context security; // the pod's own
   std::vector<std::int64_t> supplemental_groups;
   std::optional<std::int64_t> fs_group;
@@ -258,11 +278,15 @@ inline bool is_sidecar(const container& c) { return c.restart == restart_policy:
 /// Reads a pod. Missing fields take Kubernetes' defaults; fails only on what has the wrong type.
 result<pod> read_pod(const api::object& of);
 
+/// The pod with the CPU and memory that its status says the node has given it, where it says so.
+pod as_allocated(pod p, const api::object& of);
+
 enum class qos : std::uint8_t { guaranteed, burstable, best_effort };
 qos qos_of(const pod& p);
 std::string_view to_string(qos class_);
 
 /// If not given: always for the tag `latest` or none, else if_not_present.
 pull_policy effective_pull(const container& c);
+pull_policy effective_pull(const volume& v);
 
 } // namespace troupe::kubelet

@@ -1,5 +1,7 @@
 #include "actors/kubelet/pod/volumes.hpp"
 
+#include "actors/kubelet/pod/huge_pages.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -189,7 +191,10 @@ result<runtime::preparation> preparation_of(const pod& p, const node_facts& node
     } else if (v.source == "emptyDir") {
       out.directories.push_back(
         {path, 0777, v.medium == "Memory", v.size_limit, p.fs_group.value_or(-1), true});
-    } else if (!shows_content(v)) {
+      if (v.medium.starts_with("HugePages"))
+        if (auto backed = back_with_pages(p, v, out.directories.back()); !backed)
+          return unusable(v, backed.error().message);
+    } else if (!shows_content(v) && v.source != "image") {
       return failure{.reason = reason::method_not_allowed,
                      .message = "volume \"" + v.name + "\" is of the kind " + v.source
                                 + ", which this kubelet does not support yet"};
@@ -207,7 +212,7 @@ result<runtime::preparation> preparation_of(const pod& p, const node_facts& node
 runtime::remains remains_of(const pod& p, const node_facts& node) {
   auto above = limits_of(p, node);
   std::erase_if(above, [](const auto& group) { return !group.sum_of_parts; });
-  return {{pod_directory(p, node), log_directory(p, node)}, {cgroup_of(p, node)}, above};
+  return {{log_directory(p, node), pod_directory(p, node)}, {cgroup_of(p, node)}, above};
 }
 
 } // namespace troupe::kubelet

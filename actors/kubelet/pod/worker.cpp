@@ -44,8 +44,7 @@ void clean(pointer self) {
   if (holds_disks(s))
     return release_disks(self, [self](step_end how) { finish(self, how); });
   const auto& node = *s.with->node;
-  auto what =
-    s.object ? remains_of(s.spec, node) : runtime::remains{{node.pods_root + "/" + s.uid}, {}};
+  auto what = s.object ? remains_of(s.spec, node) : remains_of_orphan(s.uid, node);
   auto machine = s.with->host;
   kernel::run(
     *self, *s.with->files, [machine, what] { return machine->clean(what); }, clean_deadline)
@@ -106,6 +105,7 @@ plan decide(pointer self) {
   if (auto deadline = deadline_of(s.spec, s.known); deadline && *deadline <= now && !s.known.ended)
     s.known.ended =
       waiting{"DeadlineExceeded", "Pod was active on the node longer than the specified deadline"};
+  s.round = mark_rounds(s.spec, s.seen, s.known);
   if (s.terminal && !s.spec.meta.deleted) {
     auto known = s.known;
     known.ended = waiting{};
@@ -114,7 +114,27 @@ plan decide(pointer self) {
   return plan_pod(s.spec, s.seen, s.known, now);
 }
 
-void looked(pointer self) {
+/// A sandbox that died by itself keeps its address and host ports until it is stopped.
+void stop_dead_sandbox(const state& s, plan& next) {
+  const auto* sandbox = current(s.seen);
+  if (sandbox != nullptr && sandbox->state != runtime::sandbox_state::ready
+      && sandbox->id != s.stopped
+      && (next.steps.empty() || std::holds_alternative<run_sandbox>(next.steps.front())))
+    next.steps = {kill_pod{0s, "its sandbox is gone"}};
+}
+
+/// The group of a pod that is over would still weigh among the others.
+void drop_group(pointer self) {
+  const auto& with = *self->state.with;
+  auto what = remains_of(self->state.spec, *with.node);
+  what.directories.clear();
+  kernel::run(
+    *self, *with.files, [machine = with.host, what] { return machine->clean(what); },
+    clean_deadline)
+    .then([](const result<void>&) {}); // else it goes with the pod
+}
+
+void plan_and_act(pointer self) {
   auto& s = self->state;
   forget_verdicts(s.known, s.seen);
   auto next = decide(self);
@@ -128,12 +148,16 @@ void looked(pointer self) {
     tell_status(self, next);
     note_holds(self, next);
   }
+  stop_dead_sandbox(s, next);
   if (!next.steps.empty()) {
     perform_from(self, std::make_shared<const std::vector<step>>(std::move(next.steps)), 0);
     return;
   }
-  if (holds_disks(s) && (s.terminal || is_over(s.spec, s.seen, s.known)))
+  auto over = s.terminal || is_over(s.spec, s.seen, s.known);
+  if (over && holds_disks(s))
     return release_disks(self, [self](step_end how) { finish(self, how); });
+  if (over && !std::exchange(s.at_rest, true))
+    drop_group(self);
   // A little later for each pod: what began together does not look together.
   auto spread = static_cast<std::int64_t>(std::hash<std::string>{}(s.uid) % 1000);
   auto wait = s.with->resync + s.with->resync / 10000 * spread;
@@ -141,6 +165,15 @@ void looked(pointer self) {
     wait = std::clamp<duration>(*next.again - self->now(), 1ms, wait);
   arm(self, wait);
   finish(self, step_end::done);
+}
+
+void looked(pointer self) {
+  find_room(self, [self](step_end how) {
+    if (how == step_end::done)
+      plan_and_act(self);
+    else
+      finish(self, how);
+  });
 }
 
 /// Tells how the pod is while its containers are being stopped, which may take as long as their
@@ -183,8 +216,10 @@ void sync(pointer self) {
   ++s.timer;
   // Should there be something after all (a kubelet died before it said so), making a second sandbox
   // fails, and the next look finds the first.
-  if (std::exchange(s.untouched, false))
+  if (std::exchange(s.untouched, false)) {
+    hush(self);
     return looked(self);
+  }
   self->ask(s.with->engine, engine::inspect{s.uid}, look_deadline)
     .then(unless_outdated(self, [self](result<engine::inspected> r) {
       if (!r) {
@@ -229,6 +264,7 @@ void take_start_time(pointer self, const api::object& of) {
   auto& s = self->state;
   auto started = api::parse_time(api::peek_text(*of.body, {"status", "startTime"}));
   s.known.start = started ? *started : self->now();
+  s.known.resize.due = started && of.meta.generation > 1; // one may have been left half done
   s.untouched = !started && !of.meta.deleted;
   auto phase = api::peek_text(*of.body, {"status", "phase"});
   s.terminal = phase == "Succeeded" || phase == "Failed";
@@ -241,25 +277,35 @@ void tell_refusal(pointer self) {
     note(self, true, s.known.ended->reason, s.known.ended->message);
 }
 
+/// New sizes are only wished for, until the node grants them.
+void take_spec(state& s, const api::object& of) {
+  if (s.object && api::peek_raw(*s.object->body, {"spec"}) == api::peek_raw(*of.body, {"spec"}))
+    return;
+  auto read = read_pod(of);
+  if (!read) { // the API let something through that we do not understand
+    s.known.ended = waiting{"InvalidPod", read.error().message};
+    return;
+  }
+  s.wanted = sizes_of(*read);
+  if (s.object)
+    set_sizes(*read, sizes_of(s.spec));
+  s.spec = s.object ? std::move(*read) : as_allocated(std::move(*read), of);
+}
+
 void learn(pointer self, const pod_is& m) {
   auto& s = self->state;
   if (s.object && s.object->meta.version == m.of->meta.version)
     return sync(self);
-  auto read = read_pod(*m.of);
   auto first = !s.object;
   if (first)
     take_start_time(self, *m.of);
-  s.object = m.of;
-  if (!read) { // the API let something through that we do not understand
-    s.spec.meta = m.of->meta;
-    s.known.ended = waiting{"InvalidPod", read.error().message};
-    if (first)
-      tell_refusal(self);
-    return sync(self);
-  }
   auto was_deleted = s.spec.meta.deleted.has_value();
   auto old_grace = s.spec.meta.grace;
-  s.spec = std::move(*read);
+  auto echo = !first && m.of->meta.version == s.told_at && !m.of->meta.deleted
+              && m.of->meta.generation == s.spec.meta.generation && s.spec.readiness_gates.empty();
+  take_spec(s, *m.of);
+  s.object = m.of;
+  s.spec.meta = m.of->meta;
   auto ends =
     s.spec.meta.deleted && (!was_deleted || s.spec.meta.grace.value_or(0) < old_grace.value_or(0));
   if (ends)
@@ -268,6 +314,21 @@ void learn(pointer self, const pod_is& m) {
     tell_refusal(self);
   if (first && !s.spec.volumes.empty())
     self->after(s.with->follow_contents, contents_due{});
+  if (!echo) // of its own status
+    sync(self);
+}
+
+void take_end(pointer self, const end_pod& m) {
+  auto& known = self->state.known;
+  auto grace = std::min(known.most_grace, m.grace.value_or(duration::max()));
+  if (std::exchange(known.most_grace, grace) == grace && known.ended)
+    return;
+  if (!known.ended) {
+    known.ended = waiting{m.reason, m.message};
+    known.disrupted = m.disrupts;
+    note(self, true, m.reason, m.message);
+  }
+  turn_to_end(self);
   sync(self);
 }
 
@@ -289,20 +350,15 @@ worker_actor::behavior_type worker(pointer self, std::shared_ptr<const worker_se
       sync(self);
     },
     [self](const look_again&) { sync(self); },
-    [self](const end_pod& m) {
-      if (self->state.known.ended)
-        return;
-      self->state.known.ended = waiting{m.reason, m.message};
-      note(self, true, m.reason, m.message);
-      turn_to_end(self);
-      sync(self);
-    },
+    [self](const end_pod& m) { take_end(self, m); },
     [self](const pod_timer& m) {
       if (m.number == self->state.timer)
         sync(self);
     },
     [self](const probe_due& m) { probe_now(self, m); },
     [self](const contents_due&) {
+      if (self->state.at_rest)
+        return;
       follow_contents(self);
       follow_disks(self);
       self->after(self->state.with->follow_contents, contents_due{});

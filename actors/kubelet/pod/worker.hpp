@@ -48,6 +48,8 @@ struct worker_settings {
   std::string runtime_name = "containerd"; // the scheme of container ids
   duration resync = 60s;                   // looks at the runtime without being told, plus jitter
   duration follow_contents = 10s;          // ConfigMap and Secret volumes
+  /// Adds a container's devices, and what their plugins want. Blocks. Null: the pod has none.
+  std::function<result<void>(const api::object&, runtime::container_config&)> equip;
 };
 
 /// `orphan`: the API does not know this pod; only its uid and what runs of it count.

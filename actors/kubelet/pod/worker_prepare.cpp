@@ -15,6 +15,7 @@ namespace {
 using json = nlohmann::json;
 
 constexpr auto prepare_deadline = 30s;
+constexpr auto devices_deadline = 5min; // calls to plugins have shorter ones
 constexpr duration rare_look = 5min;
 
 /// The keys of a ConfigMap or Secret as bytes.
@@ -45,6 +46,13 @@ std::size_t print_of(const std::vector<runtime::content_to_show>& all) {
   return out;
 }
 
+/// Every pod shows the cluster's CA, which hardly ever changes: that alone is seldom read again.
+bool refs_are_due(const state& s, const std::set<reference>& wanted, instant now) {
+  static const reference root_ca{false, "kube-root-ca.crt"};
+  auto rare = wanted.size() == 1 && s.known_refs.contains(root_ca);
+  return !rare || now - s.refs_read >= rare_look;
+}
+
 container_setup problem(std::string reason, const failure& why) {
   container_setup out;
   out.problem = {std::move(reason), why.message};
@@ -68,6 +76,11 @@ prepared plan_container(const state& s, const container_to_make& what) {
   auto files = preparation_of(spec, *s.with->node, s.known_refs, sandbox->ips, s.tokens);
   if (!files)
     return {{}, problem("ContainerCreating", files.error())};
+  for (auto& v : spec.volumes)
+    if (auto held = s.layers.find(v.name); held != s.layers.end()) {
+      v.host_path = pod_directory(spec, *s.with->node) + "/images/" + sandbox->id + "/" + v.name;
+      files->directories.push_back({.path = v.host_path, .volume = true, .layers = held->second});
+    }
   auto services = s.with->services->read();
   container_inputs in{spec,       c,            *s.with->node, what.attempt,
                       what.image, s.known_refs, *services,     sandbox->ips};
@@ -75,6 +88,8 @@ prepared plan_container(const state& s, const container_to_make& what) {
   if (!config)
     return {{}, problem("CreateContainerConfigError", config.error())};
   config->devices = std::move(*devices);
+  if (s.round != 0)
+    config->labels[round_label] = std::to_string(s.round);
   auto parts = subpaths_of(in);
   if (!parts)
     return {{}, problem("CreateContainerConfigError", parts.error())};
@@ -92,30 +107,54 @@ prepared plan_container(const state& s, const container_to_make& what) {
   return {std::move(*files), {{}, sandbox->id, std::move(*config), std::move(pods)}};
 }
 
+void add_devices(pointer self, container_setup setup, std::function<void(container_setup)> then) {
+  const auto& s = self->state;
+  if (!s.with->equip)
+    return then(std::move(setup));
+  auto job = [equip = s.with->equip, of = s.object, setup]() mutable -> result<container_setup> {
+    CHECK_RETURN(equip(*of, setup.config));
+    return setup;
+  };
+  kernel::run(*self, *s.with->probes, job, devices_deadline)
+    .then(unless_outdated(self, [then = std::move(then)](result<container_setup> r) {
+      then(r ? std::move(*r) : problem("CreateContainerError", r.error()));
+    }));
+}
+
 } // namespace
+
+void prepare_early(pointer self, const std::function<void()>& then) {
+  auto write = [self, then] {
+    const auto& s = self->state;
+    const auto& node = *s.with->node;
+    runtime::preparation what{
+      .directories = {{pod_directory(s.spec, node), 0750}, {log_directory(s.spec, node)}}};
+    if (auto contents = contents_of(s.spec, node, s.known_refs, {}, s.tokens))
+      what.contents = std::move(*contents);
+    kernel::run(
+      *self, *s.with->files, [machine = s.with->host, what] { return machine->prepare(what); },
+      prepare_deadline)
+      .then([then](const result<void>&) { then(); });
+  };
+  fetch_references(self, [self, write](const result<void>&) { fetch_tokens(self, write); });
+}
 
 void prepare_sandbox(pointer self, std::uint32_t attempt,
                      std::function<void(result<runtime::sandbox_config>)> then) {
   auto& s = self->state;
   auto config = make_sandbox(s.spec, *s.with->node, attempt);
-  // While the sandbox is being made. What fails is found when a container is prepared.
-  runtime::preparation what{{}, {{config.log_directory}}, {}, {}};
-  kernel::run(
-    *self, *s.with->files, [machine = s.with->host, what] { return machine->prepare(what); },
-    prepare_deadline)
-    .then([](const result<void>&) {});
   if (s.spec.runtime_class.empty())
     return then(std::move(config));
   auto request = get_request(node_user(s.with->node->name),
                              {"node.k8s.io", "runtimeclasses", {}, s.spec.runtime_class});
   self->ask(s.with->api, client::call{std::move(request)}, client::call_deadline)
-    .then(unless_outdated(self, [self, config = std::move(config),
-                                 then = std::move(then)](const result<client::called>& r) mutable {
+    .then([self, config = std::move(config),
+           then = std::move(then)](const result<client::called>& r) mutable {
       if (auto failed = r ? failure_in(r->answer) : std::optional(r.error()))
         return then(std::move(*failed));
       self->state.handler = config.handler = api::peek_text(*r->answer.body, {"handler"});
       then(std::move(config));
-    }));
+    });
 }
 
 void prepare_container(pointer self, container_to_make made,
@@ -134,14 +173,14 @@ void prepare_container(pointer self, container_to_make made,
       if (!r)
         return then(problem("ContainerCreating", r.error()));
       self->state.shown = print;
-      then(std::move(setup));
+      add_devices(self, std::move(setup), std::move(then));
     }));
 }
 
 void fetch_references(pointer self, std::function<void(result<void>)> then) {
   auto& s = self->state;
   auto wanted = needed(s.spec);
-  if (wanted.empty())
+  if (wanted.empty() || !refs_are_due(s, wanted, self->now()))
     return then({});
   auto open = std::make_shared<std::size_t>(wanted.size());
   auto fresh = std::make_shared<references>();
@@ -170,14 +209,6 @@ void fetch_references(pointer self, std::function<void(result<void>)> then) {
 
 namespace {
 
-/// Every pod shows the cluster's CA, which hardly ever changes: that alone is seldom read again.
-bool refs_are_due(const state& s, instant now) {
-  static const reference root_ca{false, "kube-root-ca.crt"};
-  auto wanted = needed(s.spec);
-  auto rare = wanted.size() == 1 && wanted.contains(root_ca);
-  return !rare || now - s.refs_read >= rare_look;
-}
-
 void show_again(pointer self) {
   auto& s = self->state;
   const auto* sandbox = current(s.seen);
@@ -203,10 +234,11 @@ void follow_contents(pointer self) {
   auto& s = self->state;
   if (s.busy || s.gone || !s.object || current(s.seen) == nullptr || s.seen.containers.empty())
     return;
+  if (std::exchange(s.following, true)) // a slow master is not asked all the more
+    return;
   fetch_tokens(self, [self] {
-    if (!refs_are_due(self->state, self->now()))
-      return show_again(self);
     fetch_references(self, [self](const result<void>& r) {
+      self->state.following = false;
       if (r)
         show_again(self);
     });

@@ -7,7 +7,6 @@ namespace troupe::kubelet::work {
 namespace {
 
 constexpr auto runtime_deadline = 5min; // the driver's own deadlines are shorter
-constexpr auto pull_deadline = 15min;
 constexpr auto file_deadline = 30s;
 constexpr auto hook_deadline = 10min;
 
@@ -105,75 +104,15 @@ void prepare(pointer self, const attempt_ptr& a) {
   });
 }
 
-void pull(pointer self, const attempt_ptr& a) {
-  auto& s = self->state;
-  note(self, false, "Pulling", "Pulling image \"" + a->c.image + "\"", a->c.name);
-  auto began = self->now();
-  auto found = unless_outdated(self, [self, a](result<engine::found_image> r) {
-    if (!r)
-      return failed(self, a, {"ErrImagePull", r.error().message});
-    a->image = std::move(r->image);
+void find_images(pointer self, const attempt_ptr& a) {
+  auto missed = [self, a](const std::string& image, waiting why) {
+    a->c.image = image; // it may be a volume's
+    failed(self, a, std::move(why));
+  };
+  fetch_images(self, a->c, missed, [self, a](runtime::image image) {
+    a->image = std::move(image);
     prepare(self, a);
   });
-  self
-    ->ask(s.with->engine,
-          engine::pull_image{a->c.image, credentials_for(s.spec, a->c.image, s.known_refs)},
-          pull_deadline)
-    .then(unless_outdated(self, [self, a, began, found](const result<engine::made>& r) {
-      if (!r)
-        return failed(self, a, {"ErrImagePull", r.error().message});
-      self->state.known.pull.erase(a->c.image);
-      auto took = std::chrono::duration_cast<std::chrono::milliseconds>(self->now() - began);
-      note(self, false, "Pulled",
-           "Successfully pulled image \"" + a->c.image + "\" in " + std::to_string(took.count())
-             + "ms",
-           a->c.name);
-      self->ask(self->state.with->engine, engine::find_image{r->id}, runtime_deadline).then(found);
-    }));
-}
-
-void present(pointer self, const attempt_ptr& a) {
-  note(self, false, "Pulled", "Container image \"" + a->c.image + "\" already present on machine",
-       a->c.name);
-  prepare(self, a);
-}
-
-void find_image(pointer self, const attempt_ptr& a) {
-  auto policy = effective_pull(a->c);
-  if (policy == pull_policy::always)
-    return pull(self, a);
-  if (auto known = self->state.images.extract(a->c.image); !known.empty()) {
-    a->image = std::move(known.mapped());
-    return present(self, a);
-  }
-  self->ask(self->state.with->engine, engine::find_image{a->c.image}, runtime_deadline)
-    .then(unless_outdated(self, [self, a, policy](result<engine::found_image> r) {
-      if (r) {
-        a->image = std::move(r->image);
-        return present(self, a);
-      }
-      if (r.error().reason != reason::not_found)
-        return failed(self, a, {"ImageInspectError", r.error().message});
-      if (policy == pull_policy::never)
-        return failed(self, a,
-                      {"ErrImageNeverPull", "Container image \"" + a->c.image
-                                              + "\" is not present with pull policy of Never"});
-      pull(self, a);
-    }));
-}
-
-/// While the sandbox is being made: the images that will be needed first.
-void look_for_images(pointer self) {
-  auto& s = self->state;
-  s.images.clear();
-  const auto& first = s.spec.init.empty() ? s.spec.containers : s.spec.init;
-  for (const auto& c : first)
-    if (effective_pull(c) != pull_policy::always && check_image_name(c.image))
-      self->ask(s.with->engine, engine::find_image{c.image}, runtime_deadline)
-        .then([self, name = c.image](const result<engine::found_image>& r) {
-          if (r)
-            self->state.images[name] = r->image;
-        });
 }
 
 } // namespace
@@ -182,7 +121,7 @@ void run(pointer self, const run_sandbox& what, step_done then) {
   if (what.attempt > 0)
     note(self, false, "SandboxChanged", "Pod sandbox changed, it will be killed and re-created.");
   auto epoch = self->state.epoch;
-  auto made = [self, epoch, then = std::move(then)](const result<engine::made>& r) {
+  auto ended = [self, epoch, then = std::move(then)](const result<engine::made>& r) {
     --self->state.sandboxes_made;
     if (self->state.epoch != epoch)
       return sync(self); // the pod is to end by now, and this with it
@@ -197,7 +136,18 @@ void run(pointer self, const run_sandbox& what, step_done then) {
   };
   ++self->state.sandboxes_made;
   look_for_images(self);
-  fetch_tokens(self, [] {}); // likewise
+  self->state.layers.clear();
+  auto open = std::make_shared<int>(2); // the sandbox, and its files
+  auto outcome = std::make_shared<result<engine::made>>(engine::made{});
+  auto join = [open, outcome, ended] {
+    if (--*open == 0)
+      ended(*outcome);
+  };
+  auto made = [outcome, join](const result<engine::made>& r) {
+    *outcome = r;
+    join();
+  };
+  prepare_early(self, join);
   prepare_sandbox(self, what.attempt, [self, made](result<runtime::sandbox_config> config) mutable {
     if (!config)
       return made(std::move(config).error());
@@ -216,12 +166,10 @@ void start(pointer self, const start_container& what, step_done then) {
   a->number = what.attempt;
   a->then = std::move(then);
   note_start(s.known, s.seen, c->name, self->now());
-  if (auto named = check_image_name(c->image); !named)
-    return failed(self, a, {"InvalidImageName", named.error().message});
   fetch_references(self, unless_outdated(self, [self, a](const result<void>& r) {
                      if (!r)
                        return failed(self, a, {"CreateContainerConfigError", r.error().message});
-                     fetch_tokens(self, unless_outdated(self, [self, a] { find_image(self, a); }));
+                     fetch_tokens(self, unless_outdated(self, [self, a] { find_images(self, a); }));
                    }));
 }
 

@@ -4,6 +4,8 @@
 #include "actors/kernel/actor.hpp"
 #include "actors/kubelet/pod/plan.hpp"
 #include "actors/kubelet/pod/probes.hpp"
+#include "actors/kubelet/pod/resize.hpp"
+#include "actors/kubelet/pod/restarts.hpp"
 #include "actors/kubelet/pod/tokens.hpp"
 #include "actors/kubelet/pod/worker.hpp"
 
@@ -34,9 +36,15 @@ struct state {
   std::shared_ptr<const worker_settings> with;
   std::string uid;
   api::object_ptr object; // null: an orphan, or not told yet
-  pod spec;
+  pod spec; // with the sizes that the node has granted
+  sizes wanted;
+  std::uint32_t round = 0;                                // how often all containers started over
+  std::map<std::string, std::vector<std::string>> layers; // of the sandbox's image volumes, by name
+  std::string stopped;  // the last sandbox that is known to have given its network back
+  bool at_rest = false; // it is over, and has given back all but its files
   references known_refs;
   instant refs_read{};
+  bool following = false; // they are being read again
   held_tokens tokens;
   disk_state mounts;
   std::size_t shown = 0; // a print of what its volumes show
@@ -62,6 +70,7 @@ struct state {
   std::string told;                             // the status the API has from us
   revision told_at{};                           // with which version of the object
   bool telling = false;
+  bool hushed = false;
   std::string under_way; // being told
   std::string to_tell;   // sent once the one under way is answered
   std::function<void()> after_told;
@@ -82,6 +91,19 @@ void perform(pointer self, const step& s, step_done then);
 /// worker_start.cpp
 void start(pointer self, const start_container& s, step_done then);
 void run(pointer self, const run_sandbox& s, step_done then);
+
+/// worker_images.cpp
+using image_failed = std::function<void(const std::string& image, waiting why)>;
+/// Those of the volumes that the container mounts, then its own, which `then` gets.
+void fetch_images(pointer self, const container& c, const image_failed& failed,
+                  const std::function<void(runtime::image)>& then);
+/// While the sandbox is being made: the images that will be needed first.
+void look_for_images(pointer self);
+
+/// worker_resize.cpp
+/// Asks for what the pod wants and was not granted yet. Ends with `done`, also when it is refused.
+void find_room(pointer self, const step_done& then);
+void resize(pointer self, const resize_pod& what, const step_done& then);
 
 /// worker_probes.cpp
 void arrange_probes(pointer self);
@@ -105,6 +127,8 @@ void act(pointer self, const container& c, const std::string& container_id, cons
 
 /// worker_status.cpp
 void tell_status(pointer self, const plan& next);
+/// For a moment, that the pod is being made is not told: a quick start is one write, not three.
+void hush(pointer self);
 void note(pointer self, bool warning, std::string reason, std::string message,
           const std::string& container_name = {});
 
@@ -114,6 +138,8 @@ void hear_last_words(pointer self, std::function<void()> then);
 void add_last_words(state& s);
 
 /// worker_prepare.cpp
+/// What can be written while the sandbox is being made. What fails is found with a container.
+void prepare_early(pointer self, const std::function<void()>& then);
 void prepare_sandbox(pointer self, std::uint32_t attempt,
                      std::function<void(result<runtime::sandbox_config>)> then);
 struct container_to_make {

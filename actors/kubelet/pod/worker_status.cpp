@@ -4,6 +4,7 @@
 #include "actors/kubelet/requests.hpp"
 #include "config/api/json_text.hpp"
 #include "config/api/peek.hpp"
+#include "config/codec/json.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -16,6 +17,7 @@ namespace {
 using json = nlohmann::json;
 
 constexpr auto message_deadline = 30s;
+constexpr auto quick_start = 50ms;
 
 constexpr const char* optional_fields[] = {"reason",
                                            "message",
@@ -31,8 +33,8 @@ constexpr std::string_view own_conditions[] = {"PodReadyToStartContainers", "Ini
                                                "ContainersReady", "Ready", "PodScheduled"};
 
 json parsed(std::string_view text) {
-  auto out = json::parse(text, nullptr, false);
-  return out.is_discarded() ? json(nullptr) : out;
+  auto out = codec::read_json(text);
+  return out ? std::move(*out) : json(nullptr);
 }
 
 /// What was told last, though the API may not have it yet.
@@ -72,6 +74,19 @@ json status_before(const state& s) {
   return ours;
 }
 
+bool is_foreign(const json& condition) {
+  auto type = condition.value("type", "");
+  return std::ranges::count(own_conditions, type) == 0
+         && std::ranges::count(passing_conditions, type) == 0
+         && condition.value("reason", "") != "TerminationByKubelet";
+}
+
+bool has_condition(const json& status, std::string_view type) {
+  const auto& all = status["conditions"];
+  return std::any_of(all.begin(), all.end(),
+                     [&](const json& one) { return one.value("type", "") == type; });
+}
+
 /// Others have changed what only we know: the node controller, while it could not see us.
 bool contradicted(const state& s, const json& ours) {
   if (!caught_up(s))
@@ -82,6 +97,9 @@ bool contradicted(const state& s, const json& ours) {
   auto same = [](const json& a, const json& b, const char* field) {
     return a.value(field, std::string()) == b.value(field, std::string());
   };
+  for (auto type : passing_conditions)
+    if (has_condition(theirs, type) && !has_condition(ours, type))
+      return true;
   const auto& shown = theirs["conditions"];
   return !same(theirs, ours, "phase")
          || !std::all_of(ours["conditions"].begin(), ours["conditions"].end(),
@@ -122,11 +140,7 @@ void make_patch(json& status) {
     if (status[field].is_array())
       status[field].insert(status[field].begin(), json::object({{"$patch", "replace"}}));
   auto& conditions = status["conditions"];
-  conditions.erase(std::remove_if(conditions.begin(), conditions.end(),
-                                  [](const json& one) {
-                                    return std::ranges::find(own_conditions, one.value("type", ""))
-                                           == std::end(own_conditions);
-                                  }),
+  conditions.erase(std::remove_if(conditions.begin(), conditions.end(), is_foreign),
                    conditions.end());
   for (auto& condition : conditions)
     for (const auto* why : {"reason", "message"})
@@ -138,8 +152,12 @@ void send(pointer self) {
   auto& s = self->state;
   s.telling = true;
   auto text = s.under_way = std::exchange(s.to_tell, {});
-  auto status = json::parse(text);
+  auto status = parsed(text);
   make_patch(status);
+  for (auto type : passing_conditions) // to delete what is not there does no harm
+    if ((s.told.find(type) != std::string::npos || s.object->body->find(type) != std::string::npos)
+        && !has_condition(status, type))
+      status["conditions"].push_back({{"type", type}, {"$patch", "delete"}});
   json body = {{"metadata", {{"uid", s.uid}}}, {"status", std::move(status)}};
   auto request =
     patch_request(node_user(s.with->node->name), {"", "pods", s.spec.meta.ns, s.spec.meta.name},
@@ -161,8 +179,18 @@ void tell_status(pointer self, const plan& next) {
   if (text == last_words(s) && !contradicted(s, status))
     return;
   s.to_tell = std::move(text);
-  if (!s.telling)
+  auto begins = s.seen.containers.empty() && !next.steps.empty() && !s.spec.meta.deleted;
+  if (!s.telling && !(s.hushed && begins))
     send(self);
+}
+
+void hush(pointer self) {
+  self->state.hushed = true;
+  self->after(quick_start, resumed{[self] {
+                self->state.hushed = false;
+                if (!self->state.telling && !self->state.to_tell.empty())
+                  send(self);
+              }});
 }
 
 namespace {

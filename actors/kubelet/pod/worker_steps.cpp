@@ -92,11 +92,16 @@ void stop_one(pointer self, const std::string& id, duration grace,
 void stop_sandboxes(pointer self, step_done then) {
   auto open = std::make_shared<std::size_t>(0);
   auto good = std::make_shared<bool>(true);
-  auto done = counted(
-    open, good, [then = std::move(then)](bool ok) { then(ok ? step_end::look : step_end::pause); });
+  const auto* in_use = current(self->state.seen);
+  auto newest = in_use == nullptr ? std::string() : in_use->id;
+  auto done = counted(open, good, [self, newest, then = std::move(then)](bool ok) {
+    if (ok)
+      self->state.stopped = newest;
+    then(ok ? step_end::look : step_end::pause);
+  });
   std::vector<std::string> ids;
   for (const auto& sandbox : self->state.seen.sandboxes)
-    if (sandbox.state == runtime::sandbox_state::ready)
+    if (sandbox.state == runtime::sandbox_state::ready || sandbox.id == newest)
       ids.push_back(sandbox.id);
   *open = ids.size() + 1;
   for (const auto& id : ids)
@@ -138,6 +143,8 @@ void carry_out(pointer self, const run_sandbox& s, step_done then) {
 void carry_out(pointer self, const start_container& s, step_done then) {
   start(self, s, std::move(then));
 }
+
+void carry_out(pointer self, const resize_pod& s, const step_done& then) { resize(self, s, then); }
 
 void carry_out(pointer self, const kill_container& s, step_done then) {
   stop_one(self, s.id, s.grace,

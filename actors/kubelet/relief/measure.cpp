@@ -29,17 +29,6 @@ tree_size measure_tree(std::string path) {
   return out;
 }
 
-process_ids count_process_ids() {
-  std::uint64_t ids = 0;
-  std::uint64_t threads = 0;
-  std::uint64_t taken = 0;
-  std::ifstream{"/proc/sys/kernel/pid_max"} >> ids;
-  std::ifstream{"/proc/sys/kernel/threads-max"} >> threads;
-  std::ifstream{"/proc/loadavg"}.ignore(256, '/') >> taken; // "0.1 0.2 0.3 RUNNING/ALL LAST"
-  auto all = std::min(ids, threads);
-  return {all, all - std::min(all, taken)};
-}
-
 std::map<std::string, std::int64_t> threads_by_group() {
   namespace fs = std::filesystem;
   std::map<std::string, std::int64_t> out;

@@ -14,12 +14,6 @@ struct tree_size {
 /// Follows no link and enters no other file system.
 tree_size measure_tree(std::string path);
 
-struct process_ids {
-  std::uint64_t all = 0;
-  std::uint64_t available = 0;
-};
-process_ids count_process_ids();
-
 /// Threads by the control groups of their processes, as one text; systemd's `_` reads `-`.
 std::map<std::string, std::int64_t> threads_by_group();
 

@@ -48,11 +48,12 @@ std::vector<runtime::image> image_book::spare(const std::vector<runtime::image>&
 }
 
 double used_percent(const runtime::machine_facts& machine) {
-  if (machine.disk_bytes == 0)
+  auto is = machine.image_bytes.all > 0
+              ? machine.image_bytes
+              : runtime::stock{machine.disk_bytes, machine.disk_available};
+  if (is.all == 0)
     return 0;
-  return 100
-         - 100 * static_cast<double>(machine.disk_available)
-             / static_cast<double>(machine.disk_bytes);
+  return 100 - 100 * static_cast<double>(is.available) / static_cast<double>(is.all);
 }
 
 std::int64_t footprint::bytes() const {
@@ -63,23 +64,15 @@ std::int64_t footprint::bytes() const {
   return sum;
 }
 
-std::optional<shortage> disk_shortage(const thresholds& least,
-                                      const runtime::machine_facts& machine) {
-  // A total of 0: the file system does not say.
-  if (auto want = least.disk.of(machine.disk_bytes);
-      machine.disk_bytes > 0 && machine.disk_available < want)
-    return shortage{shortage::kind::disk, want, machine.disk_available};
-  if (auto want = least.inodes.of(machine.inodes);
-      machine.inodes > 0 && machine.inodes_available < want)
-    return shortage{shortage::kind::inodes, want, machine.inodes_available};
-  return std::nullopt;
-}
-
 std::optional<eviction> choose_victim(const shortage& lack, const std::vector<footprint>& all) {
-  bool of_disk = lack.of == shortage::kind::disk;
-  auto used = [&](const footprint& f) {
-    auto counted = lack.of == shortage::kind::inodes ? f.inodes : f.threads;
-    return of_disk ? f.bytes() : counted;
+  bool of_disk = lack.of == scarce::disk || lack.of == scarce::image_disk;
+  auto used = [&](const footprint& f) -> std::int64_t {
+    switch (lack.of) {
+    case scarce::disk: return f.bytes() - f.beside_images;
+    case scarce::inodes: return f.inodes;
+    case scarce::pids: return f.threads;
+    default: return f.beside_images; // also for its inodes, which are not counted
+    }
   };
   auto rank = [&](const footprint& f) {
     auto beyond = used(f) - (of_disk ? requests_of(*f.who).ephemeral_bytes : 0);
@@ -91,15 +84,16 @@ std::optional<eviction> choose_victim(const shortage& lack, const std::vector<fo
       first = &one;
   if (!first)
     return std::nullopt;
-  constexpr std::array names{"ephemeral-storage", "inodes", "pids"};
+  const auto* counted = lack.of == scarce::pids ? "pids" : "inodes";
   auto said = [&](auto n) {
     return of_disk ? as_quantity(static_cast<std::int64_t>(n)) : std::to_string(n);
   };
-  return eviction{first->who->meta.uid, std::string{"The node was low on resource: "}
-                                          + names.at(static_cast<std::size_t>(lack.of))
-                                          + ". Threshold quantity: " + said(lack.least)
-                                          + ", available: " + said(lack.available)
-                                          + ". The pod was using " + said(used(*first)) + "."};
+  auto text =
+    std::string{"The node was low on resource: "} + (of_disk ? "ephemeral-storage" : counted)
+    + ". Threshold quantity: " + said(lack.least) + ", available: " + said(lack.available) + ".";
+  if (lack.of != scarce::image_inodes)
+    text += " The pod was using " + said(used(*first)) + ".";
+  return eviction{first->who->meta.uid, text, lack.grace};
 }
 
 bool has_disk_limit(const pod& p) {
@@ -113,9 +107,11 @@ std::optional<eviction> over_limit(const footprint& of) {
   std::optional<eviction> out;
   auto check = [&](const std::string& what, std::int64_t used, std::int64_t limit) {
     if (!out && limit > 0 && used > limit && may_be_evicted(p))
-      out = {p.meta.uid, what + " uses " + as_quantity(used)
-                           + " of ephemeral storage, which exceeds the limit of "
-                           + as_quantity(limit) + "."};
+      out = eviction{.uid = p.meta.uid,
+                     .message = what + " uses " + as_quantity(used)
+                                + " of ephemeral storage, which exceeds the limit of "
+                                + as_quantity(limit) + ".",
+                     .disrupts = false};
   };
   for (const auto& v : p.volumes)
     if (of.volumes.contains(v.name))

@@ -23,7 +23,7 @@ private:
   bool looked_ = false;
 };
 
-/// Of the disk, 0 to 100.
+/// Of the disk that images lie on, 0 to 100.
 double used_percent(const runtime::machine_facts& machine);
 
 /// What a running pod takes of the node.
@@ -33,19 +33,10 @@ struct footprint {
   std::map<std::string, std::int64_t> volumes;    // bytes of each emptyDir on the disk
   std::int64_t inodes = 0;                        // of logs and emptyDirs
   std::int64_t threads = 0;
+  std::int64_t beside_images = 0; // of those bytes, where images have a file system of their own
 
   std::int64_t bytes() const;
 };
-
-struct shortage {
-  enum class kind : std::uint8_t { disk, inodes, pids };
-  kind of = kind::disk;
-  std::uint64_t least = 0; // that is to be available
-  std::uint64_t available = 0;
-};
-/// Of disk space or inodes; nothing: there is enough of both.
-std::optional<shortage> disk_shortage(const thresholds& least,
-                                      const runtime::machine_facts& machine);
 
 /// First goes who uses more than it asked for (of the disk), of those the least important, of those
 /// who uses most. Static and critical pods stay.

@@ -111,7 +111,12 @@ result<std::set<std::string>> rounds::images_in_use() const {
 
 result<void> rounds::collect_images(instant now, round_outcome& to) {
   OR_RETURN(auto machine, with_.host->facts());
-  auto presses = [&] { return disk_shortage(with_.least, machine).has_value(); };
+  auto presses = [&] {
+    auto apart = machine.image_bytes.all > 0;
+    auto kinds = {apart ? scarce::image_disk : scarce::disk,
+                  apart ? scarce::image_inodes : scarce::inodes};
+    return shortage_of(kinds, with_.limits, machine, pressed_).has_value();
+  };
   if (with_.images_high >= 100
       || (!presses() && images_seen_ && now - *images_seen_ < images_every))
     return {};
@@ -133,7 +138,8 @@ result<void> rounds::collect_images(instant now, round_outcome& to) {
 }
 
 /// Walking directories costs: without a shortage only those of pods with limits.
-result<std::vector<footprint>> rounds::measure(const std::optional<shortage>& lack) const {
+result<std::vector<footprint>> rounds::measure(const std::optional<shortage>& lack,
+                                               const runtime::machine_facts& machine) const {
   std::vector<footprint> out;
   for (const auto& [uid, one] : pods_)
     if (!one.evicted && !one.over && (lack || has_disk_limit(one.view)))
@@ -141,13 +147,16 @@ result<std::vector<footprint>> rounds::measure(const std::optional<shortage>& la
   if (out.empty())
     return out;
   OR_RETURN(auto used, await<std::vector<runtime::usage>>(with_, &runtime::driver::stats));
-  auto threads = lack && lack->of == shortage::kind::pids ? threads_by_group()
-                                                          : std::map<std::string, std::int64_t>{};
+  auto threads =
+    lack && lack->of == scarce::pids ? threads_by_group() : std::map<std::string, std::int64_t>{};
   for (auto& f : out) {
     measure_files(f, *with_.node);
     for (const auto& u : used)
-      if (u.pod_uid == f.who->meta.uid)
-        f.containers[u.container_name] += static_cast<std::int64_t>(u.disk_bytes);
+      if (u.pod_uid == f.who->meta.uid) {
+        auto layer = static_cast<std::int64_t>(u.disk_bytes);
+        f.containers[u.container_name] += layer;
+        f.beside_images += machine.image_bytes.all > 0 ? layer : 0;
+      }
     for (const auto& [groups, count] : threads)
       if (groups.find(f.who->meta.uid) != std::string::npos)
         f.threads += count;
@@ -155,26 +164,31 @@ result<std::vector<footprint>> rounds::measure(const std::optional<shortage>& la
   return out;
 }
 
-result<void> rounds::evict(std::optional<shortage> lack, instant now, round_outcome& to) {
+result<void> rounds::evict(instant now, round_outcome& to) {
   OR_RETURN(auto machine, with_.host->facts());
-  if (!lack)
-    lack = disk_shortage(with_.least, machine);
+  auto lack = shortage_of(
+    {scarce::pids, scarce::disk, scarce::inodes, scarce::image_disk, scarce::image_inodes},
+    with_.limits, machine, pressed_);
   for (auto& [uid, one] : pods_) {
     if (!one.evicted || one.cleared)
       continue;
-    if (now - *one.evicted < victim_leaves_within)
+    if (lack && lack->grace < one.grace) // a hard threshold after a soft one
+      to.evictions.push_back({uid, "The node ran shorter still.", lack->grace});
+    if (now - *one.evicted < one.grace + victim_leaves_within)
       lack.reset(); // what it frees may be enough
     else if (!one.over)
       one.evicted.reset(); // its worker may have missed it: it is judged anew
   }
-  OR_RETURN(auto all, measure(lack));
+  OR_RETURN(auto all, measure(lack, machine));
   for (const auto& one : all)
     if (auto over = over_limit(one))
       to.evictions.push_back(*over);
   if (auto victim = lack && to.evictions.empty() ? choose_victim(*lack, all) : std::nullopt)
     to.evictions.push_back(*victim);
-  for (const auto& one : to.evictions)
+  for (const auto& one : to.evictions) {
     pods_.at(one.uid).evicted = now;
+    pods_.at(one.uid).grace = one.grace;
+  }
   return {};
 }
 
@@ -184,13 +198,11 @@ round_outcome rounds::make(const std::vector<api::object_ptr>& objects, instant 
     if (!done && done.error().reason != reason::unavailable)
       out.trouble = done.error().message;
   };
+  pressed_ = with_.boards->pressed.get();
   learn(objects, now);
   note(clear_evicted());
   note(collect_images(now, out));
-  auto ids = count_process_ids();
-  shortage pids{shortage::kind::pids, with_.least.pids.of(ids.all), ids.available};
-  out.lacks_pids = ids.all > 0 && pids.available < pids.least;
-  note(evict(out.lacks_pids ? std::optional{pids} : std::nullopt, now, out));
+  note(evict(now, out));
   return out;
 }
 

@@ -12,14 +12,14 @@ struct round_settings {
   std::shared_ptr<runtime::driver> driver; // answers on threads of its own
   std::shared_ptr<runtime::host> host;
   std::shared_ptr<const node_facts> node;
-  thresholds least;
+  node_settings limits;
+  std::shared_ptr<const node_boards> boards;
   std::uint32_t images_high = 85; // percent of the disk; 100: no image is ever removed
   std::uint32_t images_low = 80;
   std::string sandbox_image;
 };
 
 struct round_outcome {
-  bool lacks_pids = false;
   std::vector<eviction> evictions;
   std::vector<std::string> removed; // images
   std::string trouble;              // why it could not do all; empty: it could
@@ -37,17 +37,20 @@ private:
   result<void> clear_evicted();
   result<std::set<std::string>> images_in_use() const;
   result<void> collect_images(instant now, round_outcome& to);
-  result<std::vector<footprint>> measure(const std::optional<shortage>& lack) const;
-  result<void> evict(std::optional<shortage> lack, instant now, round_outcome& to);
+  result<std::vector<footprint>> measure(const std::optional<shortage>& lack,
+                                         const runtime::machine_facts& machine) const;
+  result<void> evict(instant now, round_outcome& to);
 
   struct tenant {
     pod view;
     std::optional<instant> evicted;
+    duration grace{};     // that it got then
     bool over = false;    // as the API has it
     bool cleared = false; // its containers, logs and emptyDirs are gone
   };
   round_settings with_;
   std::map<std::string, tenant> pods_; // by uid
+  pressure pressed_;                   // when this round began
   image_book images_;
   std::optional<instant> images_seen_;
 };

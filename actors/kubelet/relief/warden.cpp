@@ -26,11 +26,10 @@ void tell_outcome(pointer self, const round_outcome& done) {
     const auto& node = with.round.node->name;
     self->tell(with.recorder, happened{"Node", {}, node, node, {}, warning, why, text});
   };
-  with.lacks_pids->set(done.lacks_pids);
   for (const auto& image : done.removed)
     say(false, "ImageRemoved", "Removed the unused image " + image + " to free disk space");
   for (const auto& one : done.evictions)
-    self->tell(with.manager, evict_pod{one.uid, one.message});
+    self->tell(with.manager, evict_pod{one.uid, {"Evicted", one.message, one.grace, one.disrupts}});
   if (!done.trouble.empty())
     say(true, "FreeDiskSpaceFailed", done.trouble);
 }

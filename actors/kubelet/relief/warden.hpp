@@ -5,7 +5,6 @@
 #include "actors/kernel/supervision/supervisor.hpp"
 #include "actors/kubelet/protocol.hpp"
 #include "actors/kubelet/relief/round.hpp"
-#include "config/base/board.hpp"
 
 namespace troupe::kubelet::relief {
 
@@ -14,7 +13,6 @@ struct warden_settings {
   duration every = 10s;
   manager_actor manager;
   recorder_actor recorder;
-  std::shared_ptr<board<bool>> lacks_pids;       // for the Node's condition
   std::shared_ptr<kernel::blocking_pool> thread; // one, which a round may keep for long
 };
 

@@ -5,6 +5,7 @@
 #include "actors/kubelet/statics/folder.hpp"
 #include "actors/kubelet/statics/mirror.hpp"
 #include "config/api/peek.hpp"
+#include "config/pki/files.hpp"
 
 #include <iostream>
 
@@ -15,6 +16,9 @@ struct files_changed {
   bool by_time = false;
 };
 struct read_files {
+  using local_only = void;
+};
+struct fetch_url {
   using local_only = void;
 };
 struct try_mirrors {
@@ -48,6 +52,7 @@ struct keeper_state {
   bool files_known = false;
   std::map<std::string, json> last_good; // by file
   std::set<std::string> complaints;      // of the last reading
+  std::string fetch_fault;
   std::map<pod_name, json> wanted;
   std::map<pod_name, slot> slots;
   std::uint64_t version = 0;
@@ -56,7 +61,7 @@ struct keeper_state {
 };
 using keeper_interface =
   keeper_actor::extend<proto::tell<client::informed>, proto::tell<files_changed>,
-                       proto::tell<read_files>, proto::tell<try_mirrors>>;
+                       proto::tell<read_files>, proto::tell<fetch_url>, proto::tell<try_mirrors>>;
 using pointer = kernel::self_ptr<keeper_interface, keeper_state>;
 
 /// Also to the log: there may be no master to take an event.
@@ -234,13 +239,51 @@ void read_soon(pointer self) {
     self->after(files_settle, read_files{});
 }
 
-void read_now(pointer self) {
-  auto job = [from = self->state.source, node = self->state.with.node]() -> result<manifests> {
+result<manifests> read_all(const folder* from, const url_source& url, const std::string& node) {
+  manifests out;
+  if (from) {
     OR_RETURN(auto files, from->read());
-    manifests out;
     for (const auto& [file, bytes] : files)
       out.emplace(file, bytes ? read_manifest(*bytes, node) : result<json>{bytes.error()});
-    return out;
+  }
+  if (std::error_code none; url.fetch && std::filesystem::exists(url.copy, none)) {
+    OR_RETURN(auto bytes, pki::read_file(url.copy));
+    auto pods = read_manifests(bytes, node);
+    if (!pods)
+      out.emplace(url.copy, pods.error());
+    for (std::size_t i = 0; pods && i < pods->size(); ++i)
+      out.emplace("staticPodURL, object " + std::to_string(i + 1), result<json>(pods->at(i)));
+  }
+  return out;
+}
+
+/// True: the copy is another now.
+result<bool> renew_copy(const url_source& url, const std::string& node) {
+  OR_RETURN(auto bytes, url.fetch());
+  if (auto old = pki::read_file(url.copy); old && *old == bytes)
+    return false;
+  CHECK_RETURN(read_manifests(bytes, node));
+  CHECK_RETURN(pki::write_file(url.copy, bytes, pki::secrecy::secret));
+  return true;
+}
+
+void fetch_now(pointer self) {
+  auto job = [url = self->state.with.url, node = self->state.with.node] {
+    return renew_copy(url, node);
+  };
+  kernel::run(*self, *self->state.with.files, job, read_within).then([self](const result<bool>& r) {
+    auto why = r ? "" : "staticPodURL: " + r.error().message + "; its pods stay as they are";
+    if (std::exchange(self->state.fetch_fault, why) != why && !r)
+      complain(self, "InvalidStaticPod", why);
+    if (r && *r)
+      read_soon(self);
+    self->after(self->state.with.url.every, fetch_url{});
+  });
+}
+
+void read_now(pointer self) {
+  auto job = [from = self->state.source, url = self->state.with.url, node = self->state.with.node] {
+    return read_all(from.get(), url, node);
   };
   self->state.read_again = false;
   kernel::run(*self, *self->state.with.files, job, read_within)
@@ -262,12 +305,14 @@ keeper_interface::behavior_type keep(pointer self, keeper_settings with) {
   auto& s = self->state;
   s.with = std::move(with);
   s.version = static_cast<std::uint64_t>(self->monotonic() / 1us); // above its predecessor's
-  s.files_known = s.with.path.empty();
-  if (!s.files_known) {
+  s.files_known = s.with.path.empty() && !s.with.url.fetch;
+  if (!s.with.path.empty())
     s.source = std::make_shared<folder>(
       s.with.path, [to = keeper_interface{self}] { kernel::tell(to, files_changed{}); });
+  if (!s.files_known)
     self->after(0s, files_changed{.by_time = true});
-  }
+  if (s.with.url.fetch)
+    self->after(0s, fetch_url{});
   self->after(0s, try_mirrors{});
   const failure unwatched{.reason = reason::forbidden, .message = "a static pod may watch nothing"};
   return {
@@ -292,6 +337,7 @@ keeper_interface::behavior_type keep(pointer self, keeper_settings with) {
       read_soon(self);
     },
     [self](const read_files&) { read_now(self); },
+    [self](const fetch_url&) { fetch_now(self); },
     [self](const try_mirrors& m) {
       self->after(client::inform_every, m);
       self->tell(self->state.with.pod_informer, client::inform{self, self->state.pods_told});

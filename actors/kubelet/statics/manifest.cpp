@@ -55,14 +55,12 @@ json own_metadata(const json& given, const std::string& node, const std::string&
   return out;
 }
 
-} // namespace
+bool is_a(const json& object, const char* kind) {
+  return object.is_object() && object.value("kind", json{}) == kind
+         && object.value("apiVersion", json{}) == "v1";
+}
 
-result<json> read_manifest(std::string_view bytes, const std::string& node) {
-  OR_RETURN(auto text, to_utf8(bytes));
-  OR_RETURN(auto documents, codec::read_yaml_documents(text));
-  json pod = documents.size() == 1 ? documents.front() : json{};
-  if (!pod.is_object() || pod["kind"] != "Pod" || pod["apiVersion"] != "v1")
-    return refused("it must hold one object, with apiVersion v1 and kind Pod");
+result<json> as_static(json pod, const std::string& node) {
   pod.erase("status");
   auto uid = pki::sha256_hex(node + pod.dump()).substr(0, 32);
   const auto& kind = pod_kind();
@@ -81,6 +79,40 @@ result<json> read_manifest(std::string_view bytes, const std::string& node) {
   CHECK_RETURN(none_of(rules::validate(kind, pod).causes()));
   CHECK_RETURN(check_alone(pod));
   return pod;
+}
+
+} // namespace
+
+result<json> read_manifest(std::string_view bytes, const std::string& node) {
+  OR_RETURN(auto text, to_utf8(bytes));
+  OR_RETURN(auto documents, codec::read_yaml_documents(text));
+  if (documents.size() != 1 || !is_a(documents.front(), "Pod"))
+    return refused("it must hold one object, with apiVersion v1 and kind Pod");
+  return as_static(documents.front(), node);
+}
+
+result<std::vector<json>> read_manifests(std::string_view bytes, const std::string& node) {
+  OR_RETURN(auto text, to_utf8(bytes));
+  OR_RETURN(auto documents, codec::read_yaml_documents(text));
+  std::vector<json> out;
+  for (auto& document : documents) {
+    auto of_pods = is_a(document, "PodList");
+    for (auto& item :
+         of_pods || is_a(document, "List") ? document["items"] : json::array({document})) {
+      if (of_pods && item.is_object()) {
+        item.emplace("apiVersion", "v1");
+        item.emplace("kind", "Pod");
+      }
+      auto pod = is_a(item, "Pod")
+                   ? as_static(item, node)
+                   : result<json>{refused("it must have apiVersion v1 and kind Pod")};
+      if (!pod)
+        return refused("object " + std::to_string(out.size() + 1) + ": " + pod.error().message);
+      (*pod)["metadata"]["annotations"]["kubernetes.io/config.source"] = "http";
+      out.push_back(std::move(*pod));
+    }
+  }
+  return out;
 }
 
 result<json> patched(const json& pod, std::string_view patch) {

@@ -1,4 +1,4 @@
-// A file of staticPodPath as the pod that this node runs. Pure.
+// A file of staticPodPath, or the answer of staticPodURL, as the pods that this node runs. Pure.
 #pragma once
 
 #include "config/base/result.hpp"
@@ -16,6 +16,8 @@ inline constexpr auto mirror_annotation = "kubernetes.io/config.mirror";
 /// is a digest of what the file says: not of comments, layout or this version's defaults.
 /// Fails with what the API would refuse, and when it refers to objects of the API.
 result<json> read_manifest(std::string_view bytes, const std::string& node);
+/// Likewise any number of Pods, PodLists and Lists, from a URL. One fault fails them all.
+result<std::vector<json>> read_manifests(std::string_view bytes, const std::string& node);
 
 /// A pod with a worker's strategic merge patch applied.
 result<json> patched(const json& pod, std::string_view patch);

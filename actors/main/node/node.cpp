@@ -6,16 +6,13 @@
 #include "actors/client/types.hpp"
 #include "actors/debug/agent.hpp"
 #include "actors/kernel/elastic_pool.hpp"
-#include "actors/kubelet/kubelet.hpp"
-#include "actors/kubelet/relief/warden.hpp"
 #include "actors/kubelet/server/gate.hpp"
 #include "actors/kubelet/server/server.hpp"
-#include "actors/kubelet/statics/keeper.hpp"
 #include "actors/main/master/renewal/keeper.hpp"
+#include "actors/main/node/node_kubelet.hpp"
 #include "actors/main/node/node_masters.hpp"
 #include "actors/main/process/host_process.hpp"
 #include "actors/main/process/pages.hpp"
-#include "actors/main/process/version.hpp"
 #include "actors/main/up/files.hpp"
 #include "actors/names/names.hpp"
 #include "actors/names/start.hpp"
@@ -23,20 +20,9 @@
 #include "actors/usage/meter.hpp"
 #include "config/pki/cluster.hpp"
 #include "config/pki/files.hpp"
-#include "runtime/containerd/server.hpp"
-#include "runtime/cri/driver.hpp"
-#include "runtime/cri/identity.hpp"
-#include "runtime/fake/driver.hpp"
-#include "runtime/host/cgroup.hpp"
-#include "runtime/image/pause_image.hpp"
 
-#include <nlohmann/json.hpp>
-
-#include <filesystem>
-#include <future>
 #include <iostream>
 #include <sys/stat.h>
-#include <thread>
 
 namespace troupe::program {
 namespace {
@@ -53,75 +39,14 @@ result<secrets> load_secrets(const settings::node& with) {
   return secrets{std::move(own), std::move(ca)};
 }
 
-/// The container runtime of a node: an own containerd, somebody's by its socket, or the simulated
-/// one.
-struct container_runtime {
-  std::unique_ptr<containerd::server> own; // null: not ours
-  std::shared_ptr<runtime::driver> driver; // null: simulated
-  cri::identity is{.name = "containerd"};
-  std::thread preparing; // imports the pause image meanwhile
-
-  ~container_runtime() {
-    if (preparing.joinable())
-      preparing.join();
-  }
-};
-
-constexpr duration runtime_start = 30s;
-constexpr std::size_t most_probes = 1000; // under way at once: several for each container
 constexpr std::size_t most_readers = 500; // of logs; a follower is one for as long as it lasts
-constexpr std::size_t most_mounts = 300;  // one for each pod: a driver or a server may hang
-constexpr auto answer_deadline = 10s;
-
-result<void> start_runtime(const settings::node& with, container_runtime& to) {
-  if (with.runtime == settings::runtime_kind::simulated)
-    return {};
-  auto socket = with.runtime_endpoint;
-  if (socket.empty()) {
-    containerd::options o;
-    o.root = with.data_dir + "/containerd";
-    o.state =
-      "/run/troupe/containerd"; // in this node's own mounts; a short path, sockets are below
-    o.cni_conf = network::cni_folder(with);
-    o.sandbox_image = with.sandbox_image;
-    o.oci_runtime = with.oci_runtime;
-    OR_RETURN(to.own, containerd::start(o));
-    socket = to.own->socket();
-    to.preparing = std::thread{[server = to.own.get()] {
-      auto done = server->await_ready(runtime_start);
-      if (done)
-        done = server->import_bytes(image::pause_archive());
-      if (!done)
-        std::cerr << "import the pause image: " << done.error().message << std::endl;
-    }};
-  }
-  to.driver = cri::make_driver({.socket = socket, .deadlines = {.request = with.runtime_timeout}});
-  if (!to.own) {
-    OR_RETURN(to.is, cri::identify(socket, runtime_start));
-    if (!with.cgroup_driver.empty())
-      to.is.systemd_cgroups = with.cgroup_driver == "systemd";
-  }
-  return {};
-}
-
-/// Pods go on without this program, and need their network. A runtime that does not answer has
-/// some.
-bool pods_stay(const container_runtime& on) {
-  if (!on.driver)
-    return false;
-  auto promise = std::make_shared<std::promise<bool>>();
-  auto some = promise->get_future();
-  on.driver->list([promise](const result<runtime::inventory>& there) {
-    promise->set_value(!there || !there->sandboxes.empty());
-  });
-  return some.wait_for(answer_deadline) != std::future_status::ready || some.get();
-}
 
 /// A node that is being assembled; lives until the program ends.
 class node {
 public:
-  node(const settings::node& with, secrets s)
+  node(const settings::node& with, node_wishes wishes, secrets s)
       : with_(with)
+      , wishes_(std::move(wishes))
       , secrets_(std::move(s))
       , host_({.who = {with.name, kernel::role::node},
                .actor_threads = with.actor_threads,
@@ -151,10 +76,10 @@ private:
   result<kernel::tree> kubelet_tree();
   result<kernel::child> network_child();
   kernel::child names_child();
-  kubelet::assembled assemble_kubelet(kubelet::settings k);
   http::response import_image(const http::request& what);
 
   settings::node with_;
+  node_wishes wishes_;
   secrets secrets_;
   std::shared_ptr<board<std::optional<pki::credential>>> own_ =
     std::make_shared<board<std::optional<pki::credential>>>();
@@ -172,15 +97,13 @@ private:
   kernel::stable<usage::meter_actor> meter_{host_.process()};
   kernel::stable<trace_reader_actor> trace_;
   std::shared_ptr<kernel::blocking_pool> files_ = kernel::make_blocking_pool("files", 2);
-  std::shared_ptr<kernel::blocking_pool> probes_ = kernel::make_elastic_pool("probes", most_probes);
   std::shared_ptr<kernel::blocking_pool> network_pool_ = kernel::make_blocking_pool("network", 1);
   std::shared_ptr<kernel::blocking_pool> logs_ = kernel::make_elastic_pool("logs", most_readers);
-  std::shared_ptr<kernel::blocking_pool> mounts_ = kernel::make_elastic_pool("mounts", most_mounts);
-  std::shared_ptr<kernel::blocking_pool> relief_ = kernel::make_blocking_pool("relief", 1);
   network::drivers network_;
   names::started dns_;
   std::shared_ptr<board<std::string>> network_problem_ = std::make_shared<board<std::string>>();
   container_runtime runtime_;
+  node_kubelet kubelet_{with_, runtime_};
   std::unique_ptr<http::server> https_;
 };
 
@@ -295,119 +218,25 @@ kernel::tree node::informers() {
   return out;
 }
 
-/// With what only a real machine has: files of static pods, and a disk that fills.
-kubelet::assembled node::assemble_kubelet(kubelet::settings k) {
-  kernel::stable<kubelet::statics::keeper_actor> statics{host_.process()};
-  k.static_api = statics.handle();
-  k.static_informer = statics.handle();
-  k.lacks_pids = std::make_shared<board<bool>>();
-  auto parts = kubelet::assemble(host_.process(), k);
-  kubelet::statics::keeper_settings keeps{.node = with_.name,
-                                          .path = with_.static_pods,
-                                          .check = with_.file_check,
-                                          .api = api_,
-                                          .pod_informer = pods_,
-                                          .recorder = parts.recorder,
-                                          .files = files_};
-  parts.tree.children.push_back(
-    {.name = "static-pods",
-     .spawn = [keeps](const auto& at) { return kubelet::statics::spawn_keeper(at, keeps); },
-     .slot = statics.slot()});
-  if (runtime_.driver)
-    parts.tree.children.push_back(
-      kubelet::relief::warden_child({.round = {.driver = runtime_.driver,
-                                               .host = k.host,
-                                               .node = parts.facts,
-                                               .least = k.node.least,
-                                               .images_high = with_.image_gc_high,
-                                               .images_low = with_.image_gc_low,
-                                               .sandbox_image = with_.sandbox_image},
-                                     .every = with_.status_update,
-                                     .manager = parts.manager,
-                                     .recorder = parts.recorder,
-                                     .lacks_pids = k.lacks_pids,
-                                     .thread = relief_}));
-  return parts;
-}
-
 result<kernel::tree> node::kubelet_tree() {
-  auto host = runtime::make_host(with_.data_dir, with_.resolv_conf);
-  OR_RETURN(auto facts, host->facts());
-  kubelet::settings k;
-  k.node.name = with_.name;
-  k.node.address = with_.address;
-  k.node.port = with_.port;
-  k.node.max_pods = with_.max_pods;
-  k.node.labels = with_.labels;
-  k.node.taints = with_.taints;
-  k.node.version = server_version();
-  OR_RETURN(k.node.reserved, kubelet::reserved_of("systemReserved", with_.system_reserved));
-  OR_RETURN(auto for_troupe, kubelet::reserved_of("kubeReserved", with_.kube_reserved));
-  k.node.reserved += for_troupe;
-  auto standard = settings::node{}.eviction_hard;
-  for (const auto& [key, given] : {std::pair{"systemReserved", with_.system_reserved},
-                                   {"kubeReserved", with_.kube_reserved},
-                                   {"evictionHard", with_.eviction_hard}})
-    for (const auto& line : kubelet::without_effect(key, given, standard))
-      std::cerr << "troupe: " << line << std::endl;
-  OR_RETURN(k.node.least, kubelet::thresholds_of(with_.eviction_hard));
-  k.data_dir = with_.data_dir;
-  k.cgroup_root =
-    with_.cgroup_root.empty() ? "/troupe/" + with_.cluster + "/" + with_.name : with_.cgroup_root;
-  k.pod_logs = with_.pod_logs;
-  k.pulls = with_.serialize_pulls ? engine::pulls::one_by_one : engine::pulls::together;
-  k.status_update = with_.status_update;
-  k.status_report = with_.status_report;
-  k.lease_duration = with_.lease_duration;
-  k.resync = with_.sync_frequency;
-  k.follow_contents = with_.volume_sync;
-  k.log_bytes = with_.log_max_bytes;
-  k.log_files = with_.log_max_files;
-  k.cluster_domain = with_.net.dns_domain;
+  auto wishes = wishes_;
+  auto& k = wishes.values;
   if (dns_.server)
     k.cluster_dns = with_.net.dns_address;
   k.api = api_;
   k.pod_informer = pods_;
   k.service_informer = services_;
-  k.machine = facts;
   k.files = files_;
-  k.probes = probes_;
-  k.mounts = mounts_;
-  k.disk_driver = runtime_.driver ? disks::make_driver(with_.data_dir) : disks::make_simulated();
   k.network = network_problem_;
-  if (runtime_.driver) {
-    k.runtime_name = runtime_.is.name;
-    k.systemd_cgroups = runtime_.is.systemd_cgroups;
-    k.apparmor = runtime::examine_machine().apparmor;
-    k.allowed_sysctls = with_.allowed_sysctls;
-    if (!k.systemd_cgroups)
-      CHECK_RETURN(runtime::make_cgroup(k.cgroup_root));
-    k.host = host;
-    k.driver = [driver = runtime_.driver](const engine::actor_time&) { return driver; };
-  } else {
-    k.host = runtime::make_simulated_host(facts);
-    k.runtime_name = "simulated";
-    k.driver = [start = with_.simulated_start](
-                 const engine::actor_time& time) -> std::shared_ptr<runtime::driver> {
-      fake::options o;
-      o.behave = [start](const runtime::container_config& c, const runtime::sandbox_config&) {
-        auto is = [&](const char* word) { return c.command.size() == 1 && c.command[0] == word; };
-        bool ends = c.ends || is("true") || is("false");
-        return fake::behaviour{.start = start,
-                               .runs = ends ? std::optional(0ns) : std::nullopt,
-                               .exit_code = is("false") ? 1 : 0};
-      };
-      return fake::make_driver({time.now, time.after}, std::move(o));
-    };
-  }
-  auto parts = assemble_kubelet(std::move(k));
+  OR_RETURN(auto parts, kubelet_.assemble(host_.process(), std::move(wishes)));
   kubelet::server_settings serves{
     .manager = parts.manager, .engine = parts.engine, .node = parts.facts, .readers = logs_};
   parts.tree.children.push_back(
     {.name = "server",
      .spawn = [serves](const kernel::place& at) { return kubelet::spawn_server(at, serves); },
      .slot = server_.slot()});
-  usage::meter_dependencies reads{parts.manager, parts.engine, parts.facts, host, files_};
+  usage::meter_dependencies reads{parts.manager, parts.engine, parts.facts, kubelet_.machine(),
+                                  files_};
   parts.tree.children.push_back(
     {.name = "meter",
      .spawn = [reads](const kernel::place& at) { return usage::spawn_meter(at, reads); },
@@ -494,8 +323,9 @@ result<int> node::run() {
 
 result<int> run_node(const settings::node& with) {
   umask(022); // what containers see is not for this program's user alone
+  OR_RETURN(auto wishes, wishes_of(with));
   OR_RETURN(auto s, load_secrets(with));
-  node n{with, std::move(s)};
+  node n{with, std::move(wishes), std::move(s)};
   return n.run();
 }
 

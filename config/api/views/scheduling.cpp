@@ -31,13 +31,36 @@ void raise(amounts& to, const amounts& floor) {
     to[name] = std::max(to[name], n);
 }
 
+/// While a pod is resized it holds the larger of what it has and what it wants, unless its node can
+/// never give that. `part`: a container or the spec; `said`: its status.
+amounts read_held(reader part, reader said, bool infeasible) {
+  auto out = read_amounts(said["resources"]["requests"]);
+  raise(out, read_amounts(said["allocatedResources"]));
+  if (!infeasible || !said["resources"])
+    raise(out, read_amounts(part["resources"]["requests"]));
+  return out;
+}
+
 /// KEP-753: sidecars run beside everything that starts after them.
-amounts read_requests(reader spec) {
+amounts read_requests(reader spec, reader status) {
+  auto infeasible = false;
+  status["conditions"].each([&](reader c) {
+    if (c["type"].view() == "PodResizePending")
+      infeasible = c["reason"].view() == "Infeasible";
+  });
+  auto of = [&](reader c, const char* statuses) {
+    reader said;
+    status[statuses].each([&](reader one) {
+      if (one["name"].view() == c["name"].view())
+        said = one;
+    });
+    return said ? read_held(c, said, infeasible) : read_amounts(c["resources"]["requests"]);
+  };
   amounts running;
   amounts peak;
   amounts sidecars;
   spec["initContainers"].each([&](reader c) {
-    auto wants = read_amounts(c["resources"]["requests"]);
+    auto wants = of(c, "initContainerStatuses");
     if (c["restartPolicy"].view() == "Always") {
       add(sidecars, wants);
       raise(peak, sidecars);
@@ -47,10 +70,9 @@ amounts read_requests(reader spec) {
     }
   });
   running = sidecars;
-  spec["containers"].each(
-    [&](reader c) { add(running, read_amounts(c["resources"]["requests"])); });
+  spec["containers"].each([&](reader c) { add(running, of(c, "containerStatuses")); });
   raise(running, peak);
-  raise(running, read_amounts(spec["resources"]["requests"])); // pod-level requests (KEP-2837)
+  raise(running, read_held(spec, status, infeasible)); // pod-level requests (KEP-2837)
   add(running, read_amounts(spec["overhead"]));
   return running;
 }
@@ -167,7 +189,7 @@ result<pod_demand> pod_demand::from(const api::object& o) {
   out.preempts = spec["preemptionPolicy"].view() != "Never";
   out.gated = static_cast<bool>(root["metadata"]["initializers"]);
   spec["schedulingGates"].each([&](reader) { out.gated = true; });
-  out.requests = read_requests(spec);
+  out.requests = read_requests(spec, o.meta.generation > 1 ? root["status"] : reader{});
   out.node_selector = spec["nodeSelector"].strings();
   read_containers(spec, out);
   read_node_affinity(affinity["nodeAffinity"], out);

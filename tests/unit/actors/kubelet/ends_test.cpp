@@ -188,4 +188,12 @@ TEST_CASE("kubelet: a node without memory sends a pod away") {
   REQUIRE(n.until([&] { return n.phase("p") == "Failed"; }));
   CHECK(n.api->status("p")["reason"] == "Evicted");
   CHECK(n.told("Evicted"));
+  CHECK(n.condition("p", "DisruptionTarget") == "True");
+  n.machine->facts_of.memory_available = 1U << 30;
+  n.world.advance(4min);
+  n.create("early", plain);
+  n.world.advance(2min);
+  CHECK(n.api->status("early")["message"] == "The node had condition: [MemoryPressure]. ");
+  n.create("late", plain);
+  CHECK(n.until([&] { return n.phase("late") == "Running"; }));
 }

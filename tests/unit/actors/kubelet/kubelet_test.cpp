@@ -56,7 +56,7 @@ TEST_CASE("kubelet: a projected token is there before its container, and renewed
                 R"("volumes":[{"name":"t","projected":{"sources":[{"serviceAccountToken":)"
                 R"({"path":"token","expirationSeconds":600}}]}}])");
   REQUIRE(n.until([&] { return n.told("FailedMount"); }));
-  CHECK(n.phase("p") == "Pending");
+  CHECK(n.until([&] { return n.phase("p") == "Pending"; }, 1s));
   n.api->gives_tokens = true;
   REQUIRE(n.until([&] { return n.phase("p") == "Running"; }));
   constexpr auto file = "/nowhere/pods/uid-p/volumes/t/token";

@@ -10,7 +10,7 @@ using namespace troupe::kubelet;
 TEST_CASE("limits: what is reserved is a sum of amounts") {
   auto read = reserved_of("systemReserved", {{"cpu", "100m"}, {"memory", "2Gi"}, {"pid", "100"}});
   REQUIRE(read);
-  CHECK(*read == amounts{100, 2LL << 30, 0});
+  CHECK(*read == amounts{100, 2LL << 30, 0, {{"pid", 100}}});
   CHECK(reserved_of("kubeReserved", {{"memory", "much"}}).error().message
         == "kubeReserved: memory=much is no amount");
   CHECK(reserved_of("kubeReserved", {{"memory", "-1"}}).error().message
@@ -31,21 +31,52 @@ TEST_CASE("limits: what is reserved, for the system and for Troupe, is not for p
   CHECK(allocatable_of(settings, machine).memory_bytes == 6LL << 30);
 }
 
-TEST_CASE("limits: what is not served is said, unless nobody asked for it") {
-  CHECK(without_effect("systemReserved", {{"cpu", "1"}, {"pid", "100"}})
-        == std::vector<std::string>{
-          "the setting systemReserved has no effect yet for pid: no process ids are kept back"});
-  std::map<std::string, std::string> standard = {{"memory.available", "100Mi"},
-                                                 {"imagefs.available", "15%"}};
-  CHECK(without_effect("evictionHard", standard, standard).empty());
-  CHECK(without_effect("evictionHard",
-                       {{"memory.available", "1Gi"},
-                        {"imagefs.available", "20%"},
-                        {"imagefs.inodesFree", "5%"},
-                        {"pid.available", "10%"}},
-                       standard)
-          .size()
-        == 2);
+TEST_CASE("limits: pods together are held to what is not reserved, and evicted before that") {
+  node_settings settings;
+  runtime::machine_facts machine{.memory_bytes = 8ULL << 30,
+                                 .memory_available = 6ULL << 30,
+                                 .pids = {1000, 900},
+                                 .pods_memory = 1000U << 20,
+                                 .huge_pages = {{2 << 20, 1 << 30}}};
+  CHECK(limits_of_all(settings, machine).memory_bytes == -1);
+  settings.reserved = reserved_of("kubeReserved", {{"memory", "6Gi"}, {"pid", "300"}}).value();
+  CHECK(limits_of_all(settings, machine)
+        == runtime::group_to_limit{.memory_bytes = 1 << 30, .pids = 700});
+  CHECK(allocatable_of(settings, machine)
+        == amounts{1000, 924 << 20, 0, {{"hugepages-2Mi", 1 << 30}}});
+  CHECK(pressure_watch{}.see(settings, machine, {}).memory);
+  settings.holds_pods = false;
+  CHECK(limits_of_all(settings, machine).pids == -1);
+  CHECK_FALSE(pressure_watch{}.see(settings, machine, {}).memory);
+}
+
+TEST_CASE("pressure: a soft threshold waits, a hard one does not, the condition outlasts both") {
+  node_settings settings{.soft_pod_grace = 20s};
+  CHECK_FALSE(soft_thresholds_of({{"imagefs.available", "50%"}}, {}));
+  settings.soft =
+    soft_thresholds_of({{"imagefs.available", "50%"}}, {{"imagefs.available", 1min}}).value();
+  struct row {
+    duration at;
+    std::uint64_t available;
+    bool condition;
+    duration grace; // 0: nobody goes
+  };
+  pressure_watch watch;
+  for (const auto& r : std::vector<row>{{0s, 50, false, 0s},
+                                        {10s, 49, true, 0s},
+                                        {60s, 60, true, 0s},
+                                        {70s, 49, true, 0s},
+                                        {80s, 14, true, no_grace},
+                                        {130s, 49, true, 20s},
+                                        {430s, 60, true, 0s},
+                                        {431s, 60, false, 0s}}) {
+    CAPTURE(r.at / 1s);
+    runtime::machine_facts machine{.image_bytes = {100, r.available}};
+    auto now = watch.see(settings, machine, instant{r.at});
+    CHECK(now.disk == r.condition);
+    auto lack = shortage_of({scarce::disk, scarce::image_disk}, settings, machine, now);
+    CHECK((lack ? lack->grace : 0s) == r.grace);
+  }
 }
 
 TEST_CASE("limits: thresholds are amounts or shares; a signal that is not named has none") {
@@ -89,12 +120,8 @@ TEST_CASE(
   std::vector<runtime::usage> used = {using_bytes("own", 90000), using_bytes("modest", 8000),
                                       using_bytes("greedy", 4000), using_bytes("greedier", 5000),
                                       using_bytes("important", 80000)};
-  node_settings settings;
-  runtime::machine_facts machine{.memory_bytes = 8ULL << 30, .memory_available = 200U << 20};
-  CHECK_FALSE(plan_eviction(settings, machine, pods, used));
-  machine.memory_available = 99U << 20;
   std::vector<std::string> order;
-  while (auto next = plan_eviction(settings, machine, pods, used)) {
+  while (auto next = plan_eviction({scarce::memory, 100U << 20, 99U << 20}, pods, used)) {
     order.push_back(next->uid);
     CHECK(next->message.starts_with("The node was low on resource: memory. Threshold quantity: "
                                     "102400Ki, available: 101376Ki. "));

@@ -57,6 +57,8 @@ void merge_status(json& into, json patch) {
     if (same == conditions.end())
       same = conditions.insert(same, json::object());
     same->merge_patch(one);
+    if (one.contains("$patch"))
+      conditions.erase(same);
   }
   patch["conditions"] = std::move(conditions);
   into.merge_patch(patch);

@@ -205,21 +205,6 @@ TEST_CASE("environment: the Services of the namespace, and always the API's") {
   CHECK(value(*env, "KUBERNETES_SERVICE_HOST") == "10.96.0.1");
 }
 
-TEST_CASE("node: admission counts what is asked for, ports and selectors") {
-  auto small = make_pod(R"("containers":[{"name":"a","image":"x","ports":[{"containerPort":80,)"
-                        R"("hostPort":8080}],"resources":{"requests":{"memory":"1Gi"}}}])");
-  auto big = make_pod(R"("containers":[{"name":"a","image":"x","resources":)"
-                      R"({"requests":{"memory":"2Gi"}}}])");
-  auto picky = one(R"(,"nodeSelector":{"disk":"ssd"})");
-  amounts room{4000, 2LL << 30, 0};
-  CHECK_FALSE(refuse(big, {}, room, 110, {}));
-  CHECK(refuse(big, {&small}, room, 110, {})->reason == "OutOfmemory");
-  CHECK(refuse(small, {&small}, room, 110, {})->reason == "NodePorts");
-  CHECK(refuse(one(), {&small}, room, 1, {})->reason == "OutOfpods");
-  CHECK(refuse(picky, {}, room, 110, {})->reason == "NodeAffinity");
-  CHECK_FALSE(refuse(picky, {}, room, 110, {{"disk", "ssd"}}));
-}
-
 TEST_CASE("node: a pod's request is its most demanding moment") {
   auto p =
     make_pod(R"("initContainers":[{"name":"i","image":"x","resources":{"requests":)"
@@ -260,6 +245,6 @@ TEST_CASE("node: not Ready says why, and only turns change the status") {
     auto told = condition(node_status(settings, reading, fourth, epoch), "Ready", "message");
     CHECK(told.ends_with("; the pod network cannot be set up: no gateway"));
   }
-  reading.machine.memory_available = 1 << 20;
+  reading.pressed.memory = true;
   CHECK(condition(node_status(settings, reading, third, epoch), "MemoryPressure") == "True");
 }

@@ -1,1 +1,2 @@
-troupe_test(unit_actors_kubelet_upkeep PCH SOURCES upkeep_test.cpp USES actors_kubelet_statics actors_kubelet_relief)
+troupe_test(unit_actors_kubelet_upkeep PCH SOURCES upkeep_test.cpp admission_test.cpp machine_test.cpp
+  USES actors_kubelet_statics actors_kubelet_relief runtime_devices)

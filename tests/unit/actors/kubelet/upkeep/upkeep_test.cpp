@@ -55,6 +55,25 @@ TEST_CASE("static pod: no damage to a file throws") {
     auto from = random.below(text.size());
     text.erase(from, random.below(20));
     CHECK_NOTHROW((void)read_manifest(text, "n"));
+    CHECK_NOTHROW((void)statics::read_manifests(text, "n"));
+  }
+}
+
+TEST_CASE("static pod: a URL has pods, lists or nothing; one fault fails them all") {
+  const std::string bare = "{metadata: {name: a}, spec: {containers: [{name: c, image: i}]}}";
+  const std::vector<std::pair<std::string, int>> rows{
+    {"", 0},
+    {"\xEF\xBB\xBF" + manifest("\r\n---\r\n" + manifest()), 2},
+    {"{apiVersion: v1, kind: PodList}", 0},
+    {"{apiVersion: v1, kind: PodList, items: [" + bare + "]}", 1},
+    {"{apiVersion: v1, kind: List, items: [" + bare + "]}", -1},
+    {"{apiVersion: v1, kind: PodList, items: [" + bare + ", 3]}", -1},
+    {"{apiVersion: v1, kind: PodList, items: 3}", -1},
+    {"<html>Sign in</html>", -1}};
+  for (const auto& row : rows) {
+    CAPTURE(row.first);
+    auto read = statics::read_manifests(row.first, "n");
+    CHECK((read ? std::ssize(*read) : -1) == row.second);
   }
 }
 
@@ -114,14 +133,17 @@ TEST_CASE("eviction: beyond the request, then by priority, then by use; critical
     p.containers.emplace_back().requests.ephemeral_bytes = r.request;
     all.push_back({.who = &p, .volumes = {{"v", r.used}}, .threads = r.used});
   }
-  auto order = [&](relief::shortage::kind of) {
+  auto order = [&](scarce of) {
     std::string out;
     for (auto left = all; auto next = relief::choose_victim({of}, left); out += next->uid)
       std::erase_if(left, [&](const auto& f) { return f.who->meta.uid == next->uid; });
     return out;
   };
-  CHECK(order(relief::shortage::kind::disk) == "lsiw");
-  CHECK(order(relief::shortage::kind::pids) == "wlsi");
+  CHECK(order(scarce::disk) == "lsiw");
+  CHECK(order(scarce::pids) == "wlsi");
+  all[3].beside_images = 50;
+  CHECK(order(scarce::disk) == "silw");
+  CHECK(order(scarce::image_disk) == "lswi");
   pods[0].containers[0].limits.ephemeral_bytes = 800;
   CHECK(!relief::over_limit(all[0]));
   all[0].containers["c"] = 1;
@@ -129,8 +151,6 @@ TEST_CASE("eviction: beyond the request, then by priority, then by use; critical
 }
 
 TEST_CASE("measure: this machine has threads, and a missing directory has nothing") {
-  auto ids = relief::count_process_ids();
-  CHECK(ids.available < ids.all);
   CHECK(
     std::ranges::any_of(relief::threads_by_group(), [](const auto& g) { return g.second > 0; }));
   CHECK(relief::measure_tree(TROUPE_SOURCE_DIR "/none").inodes == 0);

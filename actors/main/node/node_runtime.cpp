@@ -1,0 +1,80 @@
+#include "actors/main/node/node_runtime.hpp"
+
+#include "actors/network/drivers.hpp"
+#include "runtime/cri/driver.hpp"
+#include "runtime/fake/driver.hpp"
+#include "runtime/image/pause_image.hpp"
+
+#include <future>
+#include <iostream>
+
+namespace troupe::program {
+namespace {
+
+constexpr duration runtime_start = 30s;
+constexpr auto answer_deadline = 10s;
+
+} // namespace
+
+result<void> start_runtime(const settings::node& with, container_runtime& to) {
+  if (with.runtime == settings::runtime_kind::simulated)
+    return {};
+  auto socket = with.runtime_endpoint;
+  if (socket.empty()) {
+    containerd::options o;
+    o.root = with.data_dir + "/containerd";
+    o.state =
+      "/run/troupe/containerd"; // in this node's own mounts; a short path, sockets are below
+    o.cni_conf = network::cni_folder(with);
+    o.sandbox_image = with.sandbox_image;
+    o.oci_runtime = with.oci_runtime;
+    o.registries = with.registry_config;
+    to.is.images = o.root;
+    OR_RETURN(to.own, containerd::start(o));
+    socket = to.own->socket();
+    to.preparing = std::thread{[server = to.own.get()] {
+      auto done = server->await_ready(runtime_start);
+      if (done)
+        done = server->import_bytes(image::pause_archive());
+      if (!done)
+        std::cerr << "import the pause image: " << done.error().message << std::endl;
+    }};
+  }
+  to.driver = cri::make_driver({.socket = socket, .deadlines = {.request = with.runtime_timeout}});
+  if (!to.own) {
+    OR_RETURN(to.is, cri::identify(socket, runtime_start));
+    if (!with.cgroup_driver.empty())
+      to.is.systemd_cgroups = with.cgroup_driver == "systemd";
+  }
+  return {};
+}
+
+engine::driver_source driver_of(const settings::node& with, const container_runtime& on) {
+  if (on.driver)
+    return [driver = on.driver](const engine::actor_time&) { return driver; };
+  return [start = with.simulated_start](
+           const engine::actor_time& time) -> std::shared_ptr<runtime::driver> {
+    fake::options o;
+    o.behave = [start](const runtime::container_config& c, const runtime::sandbox_config&) {
+      auto is = [&](const char* word) { return c.command.size() == 1 && c.command[0] == word; };
+      bool ends = c.ends || is("true") || is("false");
+      return fake::behaviour{.start = start,
+                             .runs = ends ? std::optional(0ns) : std::nullopt,
+                             .exit_code = is("false") ? 1 : 0};
+    };
+    return fake::make_driver({time.now, time.after}, std::move(o));
+  };
+}
+
+bool pods_stay(const container_runtime& on) {
+  if (!on.driver)
+    return false;
+  auto promise = std::make_shared<std::promise<bool>>();
+  auto some = promise->get_future();
+  on.driver->list([promise](const result<runtime::inventory>& there) {
+    promise->set_value(!there || !there->sandboxes.empty());
+  });
+  return some.wait_for(answer_deadline) != std::future_status::ready || some.get();
+}
+
+} // namespace troupe::program

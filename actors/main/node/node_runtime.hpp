@@ -1,0 +1,34 @@
+// What runs a node's containers.
+#pragma once
+
+#include "actors/kubelet/engine/engine.hpp"
+#include "config/settings/node.hpp"
+#include "runtime/containerd/server.hpp"
+#include "runtime/cri/identity.hpp"
+
+#include <thread>
+
+namespace troupe::program {
+
+/// The container runtime of a node: an own containerd, somebody's by its socket, or the simulated
+/// one.
+struct container_runtime {
+  std::unique_ptr<containerd::server> own; // null: not ours
+  std::shared_ptr<runtime::driver> driver; // null: simulated
+  cri::identity is{.name = "containerd"};
+  std::thread preparing; // imports the pause image meanwhile
+
+  ~container_runtime() {
+    if (preparing.joinable())
+      preparing.join();
+  }
+};
+
+/// Waits half a minute for somebody else's.
+result<void> start_runtime(const settings::node& with, container_runtime& to);
+engine::driver_source driver_of(const settings::node& with, const container_runtime& on);
+/// Pods go on without this program, and need their network. A runtime that does not answer has
+/// some.
+bool pods_stay(const container_runtime& on);
+
+} // namespace troupe::program
