@@ -24,8 +24,10 @@ troupe_module(actors_main_join
 troupe_module(actors_main
   SOURCES master/master.cpp master/status.cpp master/kubelet_clients.cpp master/master_secrets.cpp master/observers.cpp master/https_get.cpp master/etcd_store.cpp master/members.cpp
           master/backups.cpp node/node.cpp node/node_masters.cpp process/pages.cpp process/trace_page.cpp process/trace_search.cpp process/trace_reader.cpp process/trace_of_all.cpp process/host_process.cpp process/enter.cpp
+          master/master_edge.cpp master/master_pages.cpp master/master_tls.cpp
           master/why_page.cpp master/trace_export.cpp process/trace_spans.cpp process/trace_collector.cpp
-          commands/processes.cpp commands/cluster.cpp commands/inspect.cpp commands/up_down.cpp
+          commands/processes.cpp commands/cluster.cpp commands/inspect.cpp commands/up_down.cpp commands/readiness.cpp
+          node/node_kubelet.cpp node/node_runtime.cpp node/node_wishes.cpp
           commands/trace.cpp commands/trace_view.cpp commands/why.cpp commands/image.cpp commands/token.cpp
           commands/top.cpp commands/debug.cpp commands/replay.cpp commands/console.cpp commands/own_access.cpp
           commands/member.cpp commands/snapshot.cpp commands/recover.cpp commands/kube_apiserver.cpp commands/preflight.cpp
@@ -33,7 +35,7 @@ troupe_module(actors_main
   ALONE commands/member.cpp commands/snapshot.cpp commands/why.cpp master/backups.cpp process/pages.cpp
   USES actors_trace why config_versions actors_main_up actors_main_master actors_main_join actors_bench actors_kernel_asio actors_storage_disk store_etcd store_seal_configuration actors_api_front
        actors_kubelet actors_kubelet_server actors_console actors_network actors_names actors_usage netd_balancer
-       runtime_host runtime_containerd runtime_cri runtime_fake runtime_image runtime_preflight_survey actors_debug actors_kubelet_statics actors_kubelet_relief
+       runtime_host runtime_containerd runtime_cri runtime_devices runtime_fake runtime_image runtime_preflight_survey actors_debug actors_kubelet_statics actors_kubelet_relief
   LINKS nlohmann_json::nlohmann_json CLI11::CLI11)
 
 add_executable(troupe program.cpp)

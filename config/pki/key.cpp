@@ -162,7 +162,16 @@ std::string key::public_der() const {
 
 std::string key::public_hash() const { return "sha256:" + sha256_hex(public_der()); }
 
-std::string key::id() const { return base64url(sha256(public_der())); }
+std::string key::id() const {
+  // OpenSSL takes longer to encode a key than to sign with it, and each token asks for the same.
+  thread_local std::weak_ptr<evp_pkey_st> last;
+  thread_local std::string id_of_last;
+  if (last.lock() != native_) {
+    id_of_last = base64url(sha256(public_der()));
+    last = native_;
+  }
+  return id_of_last;
+}
 
 result<std::pair<std::string, std::string>> key::coordinates() const {
   BIGNUM* x = nullptr;

@@ -6,6 +6,7 @@
 #include "config/pki/files.hpp"
 #include "config/settings/settings.hpp"
 
+#include <algorithm>
 #include <iostream>
 
 namespace troupe::program {
@@ -89,7 +90,7 @@ result<int> run_as_kube_apiserver(const std::vector<std::string>& flags) {
   CHECK_RETURN(copy_pem(certificates + "/apiserver.key", own + "/given-serving.key"));
   if (given.contains("client-ca-file"))
     CHECK_RETURN(copy_pem(given["client-ca-file"], own + "/given-client-ca.crt"));
-  return run_master(with);
+  return run_master(with, given.contains("controllers")); // suites expect nobody else to write
 }
 
 } // namespace troupe::program

@@ -13,6 +13,7 @@
 #include "runtime/preflight/judge.hpp"
 #include "runtime/preflight/survey.hpp"
 
+#include <array>
 #include <iostream>
 
 namespace troupe::program {
@@ -25,6 +26,13 @@ struct member_options {
   std::string token;
   std::string ca_hash;
 };
+
+/// Settings that people know by the flags of Kubernetes' kubelet.
+constexpr std::array kubelet_flags{std::pair{"--pod-manifest-path", "staticPodPath"},
+                                   std::pair{"--file-check-frequency", "fileCheckFrequency"},
+                                   std::pair{"--manifest-url", "staticPodURL"},
+                                   std::pair{"--http-check-frequency", "httpCheckFrequency"},
+                                   std::pair{"--fail-swap-on", "failSwapOn"}};
 
 struct balancer_options {
   std::string listen; // HOST:PORT
@@ -188,7 +196,17 @@ command master_command(options& line) {
 command node_command(options& line) {
   auto o = take_joining(line);
   take_settings<settings::node>(line, o->set);
-  return [o](const common_options& common) { return start_node(common, *o); };
+  auto flags = std::make_shared<settings::pairs>();
+  for (const auto& [flag, key] : kubelet_flags)
+    line.add(flag, (*flags)[key], (std::string{"the setting "} + key).c_str());
+  return [o, flags](const common_options& common) {
+    if (std::error_code none; std::filesystem::is_directory(o->set.config, none))
+      o->set.sets.push_back("staticPodPath=" + std::exchange(o->set.config, {}));
+    for (const auto& [key, value] : *flags)
+      if (!value.empty())
+        o->set.sets.push_back(key + "=" + value);
+    return start_node(common, *o);
+  };
 }
 
 command balancer_command(options& line) {

@@ -4,6 +4,7 @@
 #include "actors/controllers/selection.hpp"
 #include "actors/main/commands/cluster.hpp"
 #include "actors/main/commands/image.hpp"
+#include "actors/main/commands/readiness.hpp"
 #include "actors/main/program.hpp"
 #include "actors/main/up/control.hpp"
 #include "actors/main/up/files.hpp"
@@ -20,8 +21,8 @@
 #include <filesystem>
 #include <iostream>
 #include <poll.h>
-#include <set>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <thread>
 #include <unistd.h>
@@ -29,17 +30,9 @@
 namespace troupe::program {
 namespace {
 
-using nlohmann::json;
 namespace fs = std::filesystem;
 
-constexpr duration poll_every = 20ms;
-
 instant now() { return std::chrono::system_clock::now(); }
-
-void wait_a_little() {
-  poll(nullptr, 0,
-       static_cast<int>(std::chrono::duration_cast<std::chrono::milliseconds>(poll_every).count()));
-}
 
 result<std::uint16_t> free_port() {
   int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -118,37 +111,6 @@ result<void> check_stores(const up::layout& l) {
                               "another directory (troupe snapshot restore --for-up)"};
 }
 
-/// What is not ready yet; empty: all is.
-std::string missing(const common_options& common, const up::layout& l) {
-  auto cluster = cluster_client::open(common);
-  if (!cluster)
-    return cluster.error().message;
-  for (const auto& p : l.processes)
-    if (p.kind == up::kind::master) {
-      const auto* running = cluster->find(p.name);
-      if (running && running->removed)
-        continue;
-      auto told = running ? cluster->get(*running, "/troupe/status", 1s)
-                          : result<json>{failure{.message = "it is not started"}};
-      if (!told)
-        return p.name + ": " + told.error().message;
-      if (told->value("leader", "").empty())
-        return p.name + " knows no leader";
-    }
-  auto nodes = cluster->api("/api/v1/nodes", 1s);
-  if (!nodes)
-    return "the API: " + nodes.error().message;
-  std::set<std::string> ready;
-  for (const auto& n : nodes->value("items", json::array()))
-    for (const auto& c : n.value(json::json_pointer("/status/conditions"), json::array()))
-      if (c.value("type", "") == "Ready" && c.value("status", "") == "True")
-        ready.insert(n.at("metadata").value("name", ""));
-  for (const auto& n : l.nodes)
-    if (!ready.contains(n.name))
-      return n.name + " is not ready";
-  return {};
-}
-
 /// What lies in DIR/images goes onto every node, as `troupe image` does it.
 result<int> import_images(const common_options& common) {
   std::vector<std::string> archives;
@@ -163,11 +125,11 @@ result<int> import_images(const common_options& common) {
 }
 
 /// True when all is ready within the time; `why` says what was not.
-bool wait_ready(const common_options& common, const up::layout& l, duration within,
+bool wait_ready(const common_options& common, readiness cluster, duration within,
                 const std::atomic<bool>& stop, std::string& why) {
   auto deadline = now() + within;
   while (!stop) {
-    why = missing(common, l);
+    why = cluster.missing();
     if (why.empty()) {
       auto there = import_images(common);
       why = there ? "" : there.error().message;
@@ -175,7 +137,7 @@ bool wait_ready(const common_options& common, const up::layout& l, duration with
     }
     if (now() >= deadline)
       return false;
-    wait_a_little();
+    cluster.pause();
   }
   return false;
 }
@@ -191,9 +153,9 @@ result<int> supervise(const common_options& common, const up::layout& l, duratio
   std::atomic<bool> stop = false;
   std::thread waiter;
   if (say_ready)
-    waiter = std::thread{[&] {
+    waiter = std::thread{[&, cluster = readiness{common, l}] {
       std::string why;
-      if (wait_ready(common, l, ready_within, stop, why))
+      if (wait_ready(common, cluster, ready_within, stop, why))
         print_ready(l);
       else if (!stop)
         std::cerr << "the cluster is not ready after "
@@ -211,6 +173,7 @@ result<int> supervise(const common_options& common, const up::layout& l, duratio
 /// The supervisor in the background: a process of its own session that writes to DIR/up.log.
 result<int> detach(const common_options& common, const up::layout& l, duration ready_within) {
   auto log = l.dir + "/up.log";
+  readiness cluster{common, l};
   auto child = fork();
   if (child < 0)
     return system_failure("go to the background", errno);
@@ -230,13 +193,13 @@ result<int> detach(const common_options& common, const up::layout& l, duration r
     int status = 0;
     if (waitpid(child, &status, WNOHANG) == child)
       return failure{.message = "the cluster ended while it started; " + log + " says why"};
-    why = missing(common, l);
+    why = cluster.missing();
     if (why.empty()) {
       CHECK_RETURN(import_images(common));
       print_ready(l);
       return 0;
     }
-    wait_a_little();
+    cluster.pause();
   }
   return failure{.reason = reason::timeout,
                  .message = "the cluster is not ready: " + why + "; the logs are in " + l.dir
@@ -251,7 +214,7 @@ result<int> run_up(const common_options& common, const up_options& o) {
   if (auto raised = up::ask_control(l.control_socket(), {{"do", "raise"}}, 5s)) {
     std::atomic<bool> stop = false;
     std::string why;
-    if (!wait_ready(common, l, wanted.ready_within, stop, why))
+    if (!wait_ready(common, {common, l}, wanted.ready_within, stop, why))
       return failure{.reason = reason::timeout, .message = "the cluster is not ready: " + why};
     print_ready(l);
     return 0;
@@ -272,14 +235,17 @@ result<int> run_down(const common_options& common) {
   if (!asked)
     return std::move(asked).error();
   auto pid = asked->value("pid", 0);
-  auto deadline = now() + 30s;
-  while (kill(pid, 0) == 0) {
-    if (now() >= deadline)
-      return failure{.reason = reason::timeout,
-                     .message =
-                       "`troupe up` (pid " + std::to_string(pid) + ") has not ended after 30 s"};
-    wait_a_little();
-  }
+  // Not by its pid, which stays until whoever inherited the process has reaped it.
+  pollfd end{
+    .fd = static_cast<int>(syscall(SYS_pidfd_open, pid, 0)), .events = POLLIN, .revents = 0};
+  if (end.fd < 0)
+    return errno == ESRCH ? result<int>{0} : system_failure("wait for `troupe up` to end", errno);
+  auto ended = poll(&end, 1, 30s / 1ms) > 0;
+  close(end.fd);
+  if (!ended)
+    return failure{.reason = reason::timeout,
+                   .message =
+                     "`troupe up` (pid " + std::to_string(pid) + ") has not ended after 30 s"};
   return 0;
 }
 

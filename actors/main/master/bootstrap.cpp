@@ -91,19 +91,22 @@ void create(pointer self, api::request what, const json& body, std::function<voi
     });
 }
 
-void create_namespaces(pointer self) {
+void create_namespaces(pointer self, const std::function<void()>& then) {
   auto left = std::make_shared<int>(4);
   auto good = std::make_shared<bool>(true);
   for (const char* name : {"default", "kube-system", "kube-public", "kube-node-lease"})
     create(self, make(self, api::verb::create, "", "v1", "namespaces", ""),
            {{"apiVersion", "v1"}, {"kind", "Namespace"}, {"metadata", {{"name", name}}}},
-           [self, left, good](bool done) {
+           [self, left, good, then](bool done) {
              *good = *good && done;
              if (--*left > 0 || !*good)
                return;
              create(self, make(self, api::verb::create, "", "v1", "services", "default"),
-                    kubernetes_service(self->state.with),
-                    [self](bool there) { self->state.there = there; });
+                    kubernetes_service(self->state.with), [self, then](bool there) {
+                      self->state.there = there;
+                      if (there)
+                        then();
+                    });
            });
 }
 
@@ -162,12 +165,14 @@ bootstrap_actor spawn_bootstrap(const kernel::place& at, bootstrap_dependencies 
       self->state.with = std::move(d);
       self->after(1ms, look_after{});
       return {[self](const look_after&) {
-        if (self->state.there) {
+        auto the_rest = [self] {
           update_masters(self);
           publish_authentication(self);
-        } else {
-          create_namespaces(self);
-        }
+        };
+        if (self->state.there)
+          the_rest();
+        else
+          create_namespaces(self, the_rest);
         self->after(self->state.there ? look_every : 100ms, look_after{});
       }};
     },

@@ -43,9 +43,10 @@ kernel::tree leader_tree(const control_plane_dependencies& with, control::warm& 
                             .account_token = with.account_token});
   scheduler::binder_settings binder{
     .scheduler = decides, .api = api, .user = authz::internal_user("scheduler")};
-  out.children.push_back({.name = "binder", .spawn = [binder](const kernel::place& at) {
-                            return scheduler::spawn_binder(at, binder);
-                          }});
+  if (with.schedules)
+    out.children.push_back({.name = "binder", .spawn = [binder](const kernel::place& at) {
+                              return scheduler::spawn_binder(at, binder);
+                            }});
   out.children.insert(out.children.end(), with.scope.begin(), with.scope.end());
   // A controller that cannot go on is started again for as long as this master leads.
   out.tolerance = {.deaths = 100, .within = 10s};

@@ -37,6 +37,7 @@ struct control_plane_dependencies {
   std::map<std::string, std::string> authentication{}; // see bootstrap_dependencies
   account_tokens::make_token account_token{};          // null: none are made
   control::selection controllers{};                    // those that run
+  bool schedules = true;                               // there is a binder of pods
 };
 
 /// Adds its children to a master's tree, and offers what other masters say to it.

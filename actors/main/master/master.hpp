@@ -7,7 +7,7 @@
 namespace troupe::program {
 
 /// Runs until SIGTERM or SIGINT (then stops in order) or until an actor that must not die does.
-/// The exit code.
-result<int> run_master(const settings::master& with);
+/// The exit code. Unless it `schedules`, pods get no node and no word of why.
+result<int> run_master(const settings::master& with, bool schedules = true);
 
 } // namespace troupe::program

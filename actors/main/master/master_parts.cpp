@@ -288,7 +288,8 @@ kernel::tree master_tree(const kernel::process_ptr& process, kernel::links& link
     .sign = with.sign,
     .authentication = with.authentication,
     .account_token = account_token_maker(with.tokens),
-    .controllers = with.controllers};
+    .controllers = with.controllers,
+    .schedules = with.schedules};
   add_control_plane(out, process, links, plane, wires.scope.slot());
   return out;
 }

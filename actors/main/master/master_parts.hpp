@@ -75,6 +75,7 @@ struct master_dependencies {
   certificates::sign sign{};           // by the cluster's authority; null: nothing is signed
   std::map<std::string, std::string> authentication{}; // see bootstrap_dependencies
   control::selection controllers{};                    // those that run
+  bool schedules = true;                               // pods are bound to nodes
   api_worker::https_get get{}; // reaches the issuer of the settings' OIDC tokens; null: none
   std::shared_ptr<pipeline::served_kinds> kinds{}; // all kinds; null: the workers keep their own
   std::shared_ptr<const pipeline::admission_chain> admission{}; // null: the default plugins

@@ -9,7 +9,7 @@
 namespace troupe::program {
 
 struct enter_options {
-  std::string address; // "10.99.2.1/16" for eth0; empty: no network of its own
+  std::string address; // "10.99.2.1/16" for eth0; only an older `troupe up` gives it
   std::string gateway;
   bool machine =
     false; // it is the first process of a PID namespace: own mounts, and a reaper of orphans

@@ -76,19 +76,14 @@ std::string short_name(up::kind kind, std::size_t number) {
 }
 
 /// The command that first makes the fresh namespaces a machine, then becomes the process.
-std::vector<std::string> command_of(const layout& l, const surroundings& here, const fabric& f,
+std::vector<std::string> command_of(const layout& l, const surroundings& here,
                                     const process_plan& p) {
   std::vector<std::string> own = {here.program, p.kind == up::kind::master ? "master" : "node",
                                   "--config", l.config_file(p.name)};
-  if (!here.namespaces)
+  if (!p.apart.process)
     return own;
-  std::vector<std::string> out = {here.program,      "enter",     "--address",
-                                  f.cidr(p.address), "--gateway", f.at(0, 1)};
-  if (p.kind == up::kind::node) {
-    out.emplace_back("--machine");
-    out.insert(out.end(), {"--machine-dir", l.dir + "/" + p.name});
-  }
-  out.emplace_back("--");
+  std::vector<std::string> out = {here.program,         "enter", "--machine", "--machine-dir",
+                                  l.dir + "/" + p.name, "--"};
   out.insert(out.end(), own.begin(), own.end());
   return out;
 }
@@ -110,8 +105,10 @@ process_plan place(const layout& l, const surroundings& here, const fabric& f, u
                .mount = !master,
                .process = !master,
                .bridge = l.bridge,
-               .veth = l.bridge.substr(0, 9) + "-" + short_name(kind, number)};
-  p.command = command_of(l, here, f, p);
+               .veth = l.bridge.substr(0, 9) + "-" + short_name(kind, number),
+               .cidr = f.cidr(p.address),
+               .gateway = f.at(0, 1)};
+  p.command = command_of(l, here, p);
   return p;
 }
 

@@ -62,6 +62,8 @@ TEST_CASE("layout: in namespaces a node is a machine of its own, a master has it
   CHECK(node->command[1] == "enter");
   const auto* master = l.find("master-1");
   CHECK((master->apart.network && !master->apart.process));
+  CHECK(master->apart.cidr == "10.222.1.1/16");
+  CHECK(master->command[1] == "master");
 }
 
 TEST_CASE("layout: without root everything is on loopback and nodes are simulated") {

@@ -1,0 +1,128 @@
+// The actors at a master's edge, and what each is given.
+#include "actors/api/auth/authorize.hpp"
+#include "actors/main/master/master_process.hpp"
+#include "actors/main/process/version.hpp"
+#include "actors/usage/gatherer.hpp"
+#include "actors/usage/resources.hpp"
+#include "config/settings/settings.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace troupe::program {
+
+kernel::child master::front() {
+  front::front_dependencies front{
+    .workers = wires_.workers(),
+    .replica = wires_.replica,
+    .catalog = catalog_,
+    .pages = pages(),
+    .disk = [health = health_]() -> front::disk_condition {
+      auto now = health->get();
+      return {.warning = now.why, .ready = !now.behind};
+    },
+    .kinds = kinds_,
+    .request_timeout = with_.request_timeout,
+    .observers = observers_,
+    .proxies = {.allowed = with_.proxy_names,
+                .user = with_.proxy_user,
+                .groups = with_.proxy_groups,
+                .extra = with_.proxy_extra},
+    .kubelet = [this](const std::string& address,
+                      std::uint16_t port) { return kubelets_.of(address, port); },
+    .clients = clients_,
+    .aggregated = aggregated_};
+  return {.name = "front",
+          .spawn = [front](const kernel::place& at) { return front::spawn_front(at, front); },
+          .slot = front_.slot()};
+}
+
+/// Serves metrics.k8s.io.
+kernel::child master::gatherer() {
+  kernel::stable<usage::gatherer_actor> it{host_.process()};
+  aggregated_->add({.group = usage::api_group,
+                    .version = usage::api_version,
+                    .resources = usage::discovery_document(),
+                    .serve = [to = it.handle()](api::request what, auto then) {
+                      kernel::tell(to, usage::figures_wanted{std::move(what), std::move(then)});
+                    }});
+  auto reporter = [this](const std::string& node) {
+    return host_.links().import <usage::reporter_actor>(node, usage::portal_name);
+  };
+  usage::gatherer_dependencies d{wires_.api.back(), authz::internal_user("usage"), reporter};
+  d.keep = std::min(d.keep, with_.hpa_period / 2); // each round has new figures
+  return {.name = "usage",
+          .spawn = [d](const kernel::place& at) { return usage::spawn_gatherer(at, d); },
+          .slot = it.slot()};
+}
+
+std::vector<join::known_member> master::known_members() {
+  std::map<std::string, join::known_member> out;
+  auto known = masters_->get();
+  for (const auto& name : known.voters)
+    out[name].voter = true;
+  out[with_.name].linked = true;
+  for (const auto& l : host_.links().status())
+    out[l.peer.name].linked |= l.up;
+  std::vector<join::known_member> list;
+  for (auto& [name, m] : out) {
+    m.name = name;
+    list.push_back(m);
+  }
+  return list;
+}
+
+kernel::child master::door() {
+  join::door_dependencies d{.api = wires_.api.front(),
+                            .replica =
+                              caf::actor_cast<storage::peer_actor>(wires_.replica.slot().address()),
+                            .secrets = std::make_shared<const pki::shared_secrets>(secrets_.shared),
+                            .life = with_.certificate_duration,
+                            .settings_of_masters = settings::shared_with_masters(with_),
+                            .settings_of_nodes = settings::shared_with_nodes(with_),
+                            .known = [this] { return known_members(); },
+                            .masters =
+                              [board = masters_] {
+                                std::vector<std::string> out;
+                                for (const auto& m : board->get().all)
+                                  out.push_back(m.name + "=" + m.address);
+                                return out;
+                              }};
+  return {.name = "door",
+          .spawn = [d](const kernel::place& at) { return join::spawn_door(at, d); },
+          .slot = door_.slot()};
+}
+
+kernel::child master::usher() {
+  console::usher_dependencies d{.api = wires_.api.front(),
+                                .keys = tokens_of(with_, secrets_.shared)};
+  return {.name = "usher",
+          .spawn = [d](const kernel::place& at) { return console::spawn_usher(at, d); },
+          .slot = usher_.slot()};
+}
+
+kernel::child master::members() {
+  auto replica = caf::actor_cast<storage::peer_actor>(wires_.replica.slot().address());
+  return {.name = "members",
+          .spawn = [replica](const kernel::place& at) { return spawn_members_page(at, replica); },
+          .slot = members_.slot()};
+}
+
+kernel::child master::backups() {
+  backup_dependencies d{.replica = wires_.replica,
+                        .reader = reader_,
+                        .cluster = with_.cluster,
+                        .program = server_version()};
+  return {.name = "backups",
+          .spawn = [d](const kernel::place& at) { return spawn_backup_page(at, d); },
+          .slot = backups_.slot()};
+}
+
+void master::add_debugger(kernel::tree& to) {
+  auto leadership = [note = leadership_] { return note->get(); };
+  auto replica = caf::actor_cast<storage::peer_actor>(wires_.replica.slot().address());
+  to.children.push_back(debug::gateway_child({&host_.links(), replica, leadership}, debug_));
+  to.children.push_back(debug::agent_child(host_.process(), host_.links(), leadership));
+}
+
+} // namespace troupe::program
