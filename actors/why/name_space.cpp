@@ -68,8 +68,13 @@ std::optional<finding> namespace_finalizers(const facts& f, const json& ns) {
 }
 
 std::optional<finding> namespace_failure(const facts& f, const json& ns) {
-  for (const auto* type : {"NamespaceDeletionContentFailure", "NamespaceDeletionDiscoveryFailure",
-                           "NamespaceDeletionGroupVersionParsingFailure"})
+  if (const auto* type = "NamespaceDeletionDiscoveryFailure"; is_told(ns, type))
+    return finding{
+      .says = "cannot end: an aggregated API, which may keep objects of it, does not answer",
+      .evidence = {said(f, *condition(ns, type))},
+      .change = {"bring its server back, or delete its APIService: kubectl get apiservices"}};
+  for (const auto* type :
+       {"NamespaceDeletionContentFailure", "NamespaceDeletionGroupVersionParsingFailure"})
     if (is_told(ns, type))
       return finding{.says = "cannot end: its content cannot be deleted: "
                              + cut(message_of(ns, type), 200),

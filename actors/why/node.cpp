@@ -72,6 +72,8 @@ std::optional<finding> node_not_ready(const facts& f, const json& o) {
   out.change.push_back(message.find("network") != std::string::npos
                          ? "see the pod network's configuration (CNI) on the node"
                          : "see containerd on the node: its log is in the node's data directory");
+  if (message.starts_with("node is shutting down"))
+    out.change = {"wait until the machine is back, or switch it on again"};
   if (const auto* e = event_of(f, o, {"NodeNotReady"}))
     out.evidence.push_back(told(f, *e));
   return out;

@@ -198,6 +198,25 @@ std::optional<finding> pod_gate_open(const facts& f, const json& pod) {
     .change = {"whoever serves the readiness gate sets the condition to True in the pod's status"}};
 }
 
+std::optional<finding> pod_resizes(const facts& f, const json& pod) {
+  const auto* pending = condition(pod, "PodResizePending");
+  const auto* state = pending != nullptr ? pending : condition(pod, "PodResizeInProgress");
+  if (!lives_on_node(pod) || state == nullptr)
+    return std::nullopt;
+  auto why = text(*state, {"reason"});
+  auto node = text(pod, {"spec", "nodeName"});
+  finding out{.says = "runs with its old size: ", .evidence = {said(f, *state)}, .change = {}};
+  out.says += why == "Deferred"     ? "the new one waits for room on " + node
+              : why == "Infeasible" ? "the new one is more than " + node + " has"
+              : why == "Error"      ? "the new one cannot be set yet"
+                                    : "the new one is being set";
+  if (!why.empty())
+    out.change = {"ask for another size: kubectl edit pod " + name_of(pod) + " -n "
+                    + namespace_of(pod) + " --subresource resize",
+                  "replace the pod: a new one starts with its size, where there is room"};
+  return out;
+}
+
 std::optional<finding> pod_restarted(const facts& f, const json& pod) {
   if (!lives_on_node(pod) || !holds(pod, "Ready"))
     return std::nullopt;

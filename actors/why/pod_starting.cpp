@@ -106,6 +106,10 @@ std::optional<finding> pod_image(const facts& f, const json& pod) {
     if (!is_image_trouble(c.waiting()))
       continue;
     auto image = text(c.spec, {"image"});
+    for (const auto& v : list(pod, {"spec", "volumes"}))
+      if (auto other = text(v, {"image", "reference"});
+          !other.empty() && c.waits_because().find(other + '"') != std::string::npos)
+        image = other;
     auto node = text(pod, {"spec", "nodeName"});
     finding out{.says = "cannot get the image \"" + image + "\" of container " + c.name,
                 .evidence = {"container " + c.name + " waits: " + c.waiting() + ": "

@@ -76,6 +76,7 @@ constexpr std::array rows{
             pod_unready},
   situation{subject::pod, "pod-gate-open", "a readiness gate's condition is not True", "",
             pod_gate_open},
+  situation{subject::pod, "pod-resizes", "its new CPU or memory is not in force", "", pod_resizes},
   situation{subject::pod, "pod-restarted", "it is ready, and containers were restarted before", "",
             pod_restarted, state},
   situation{subject::pod, "pod-ready", "it is ready: why it is on this node", "", pod_ready, state},

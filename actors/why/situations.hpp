@@ -62,7 +62,7 @@ tells pod_node_missing, pod_node_silent, pod_image, pod_config, pod_volume, pod_
   pod_command, pod_init_runs, pod_pulls, pod_starts;
 // pod_running.cpp
 tells pod_out_of_memory, pod_killed_by_probe, pod_crashes, pod_hook, pod_startup_probe, pod_unready,
-  pod_gate_open, pod_restarted, pod_ready;
+  pod_gate_open, pod_resizes, pod_restarted, pod_ready;
 // workload.cpp
 tells workload_unseen, workload_paused, workload_quota, workload_security, workload_account,
   workload_cannot_create, workload_pods, workload_settles, workload_replaced, workload_empty,

@@ -16,6 +16,12 @@
       ContentDeletionFailed, widgets.example.com cannot be deleted]}}]
   situation: namespace-failure
   says: [widgets.example.com cannot be deleted]
+- rule: a namespace waits for an aggregated API
+  why: ns/team
+  objects: [{kind: Namespace, name: team, deleted: -60, conditions: {NamespaceDeletionDiscoveryFailure: [True,
+      DiscoveryFailed, v1.example.com is not available]}}]
+  situation: namespace-failure
+  says: [an aggregated API]
 - rule: a namespace waits for a pod that ends slowly
   why: ns/team
   objects:

@@ -114,6 +114,23 @@
   situation: pod-image
   says: ['cannot get the image "hello:9"', "n1 has docker.io/library/hello:1 and docker.io/library/hello:2",
       not found]
+- rule: the image of a volume cannot be had
+  why: pod/a
+  objects:
+  - {kind: Pod, name: a, spec: {nodeName: n1, volumes: [{name: v, image: {reference: "data:1"}}]},
+      status: {containerStatuses: [{name: main, state: {waiting: {reason: ImagePullBackOff,
+      message: "Back-off pulling image \"data:1\""}}}]}}
+  - {kind: Node, name: n1}
+  situation: pod-image
+  says: ['cannot get the image "data:1"']
+- rule: a resize waits for room
+  why: pod/a
+  objects:
+  - {kind: Pod, name: a, spec: {nodeName: n1}, conditions: {Ready: ["True"], PodResizePending: ["True", Deferred, no cpu]},
+      status: {phase: Running, containerStatuses: [{name: main, ready: true, started: true, state: {running: {}}}]}}
+  - {kind: Node, name: n1}
+  situation: pod-resizes
+  says: [waits for room on n1, no cpu, --subresource resize]
 - rule: an image may not be pulled
   why: pod/a
   objects:
