@@ -100,5 +100,6 @@ spec:
             command: [bash, -euc]
             args: # one for each day of the week
             - |
+              until pg_isready; do sleep 1; done
               pg_dump --compress=6 --file=/dumps/new
               mv -v /dumps/new "/dumps/$(date +%A).sql.gz"
