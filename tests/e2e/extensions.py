@@ -89,6 +89,7 @@ class Extension(http.server.ThreadingHTTPServer):
         self.maps = a.space + "/configmaps"
         self.pages: dict[str, Callable[[Call], Any]] = {}  # by the first part of the path
         self.asked: list[Tree] = []  # requests of reviews
+        self.swagger: Tree = {}  # OpenAPI v2 of an aggregated API
         self.peers: set[Any] = set()
         self.made: list[str] = []
         self.over = threading.Event()
@@ -209,7 +210,8 @@ class Extension(http.server.ThreadingHTTPServer):
         flunders = {"name": "flunders", "kind": "Flunder", "namespaced": True, "verbs": ["create", "delete", "get", "list", "watch"]}
         resources = {"kind": "APIResourceList", "apiVersion": "v1", "groupVersion": self.group + "/v1", "resources": [flunders]}
         self.pages["apis"] = lambda call: call.answer(resources) if call.path.split("?")[0] == root else serve(call)
-        self.pages["openapi"] = lambda call: call.answer({"openapi": "3.0.0", "info": {"title": "flunders", "version": "1"}, "paths": {}})
+        v3 = {"openapi": "3.0.0", "info": {"title": "flunders", "version": "1"}, "paths": {}}
+        self.pages["openapi"] = lambda call: call.answer(self.swagger if call.path == "/openapi/v2" else v3)
         published = until(lambda: self.a.get("/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication"), 30, "whom to trust")
         self.tls.load_verify_locations(cadata=published["data"]["requestheader-client-ca-file"])
         self.tls.verify_mode = ssl.CERT_REQUIRED

@@ -35,6 +35,13 @@ def node_pid(cluster: Cluster, name: str) -> int:
     raise Failed(f"{name} has no process")
 
 
+def laid_out(cluster: Cluster, name: str) -> Tree:
+    """What `troupe up` has noted of a master or node; with the `bridge` of all, and the link that is its `cable` there."""
+    state = json.loads(Path(cluster.path("up.json")).read_text())
+    row = next(p for p in state["processes"] if p["name"] == name)
+    return {**row, "bridge": state["bridge"], "cable": f"{state['bridge'][:9]}-{name[0]}{name.split('-')[1]}"}
+
+
 def spec_of(kind: str, command: list[str], pod: Tree) -> Tree:
     """The least spec of a kind; `pod` goes into its pods' spec, and pod["container"] into their container."""
     more = dict(pod)

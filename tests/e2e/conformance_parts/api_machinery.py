@@ -3,6 +3,7 @@ import json
 import re
 
 from cluster import expect
+from extensions import Extension
 
 FLOW = "flowcontrol.apiserver.k8s.io/v1"
 DEPLOYMENT = {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "d"},
@@ -36,9 +37,27 @@ def aggregated(a, path):
             for group in answer["items"] for version in group["versions"] for r in version["resources"]}
 
 
+def n308_aggregated_discovery(a):
+    found = a.cluster.kubectl("api-resources", "--verbs=list,watch,patch", "-o", "name").split()
+    expect({"pods", "deployments.apps"} <= set(found), found)
+
+
+def n309_aggregated_discovery_crd(a):
+    with Extension(a) as x:
+        x.define()
+        row = a.cluster.kubectl("api-resources", "--api-group", x.group, "--no-headers").split()
+        expect(row == ["things", x.group + "/v2", "true", "Thing"], row)
+
+
 def n310_aggregated_discovery_accept(a):
     expect("watch" in aggregated(a, "/api")["", "v1", "pods"], "pods")
     expect("patch" in aggregated(a, "/apis")["apps", "v1", "deployments"], "deployments")
+
+
+def n311_aggregated_discovery_accept_crd(a):
+    with Extension(a) as x:
+        x.define()
+        expect("watch" in aggregated(a, "/apis")[x.group, "v1", "things"], "things")
 
 
 def n313_discovery_resources(a):

@@ -4,7 +4,8 @@ from typing import Any
 
 from cluster import expect, until
 from conformance_parts.asking import MERGE, Asking
-from extensions import API_SERVICES, DEFINITIONS, REGISTRATION, Call, Extension, Tree, add, allow, convert_things, deny, named, pod, rule
+from extensions import API_SERVICES, DEFINITIONS, REGISTRATION, Extension, Tree, add, allow, convert_things, deny, named, pod, rule
+from flunders import Flunders
 
 FRESH = {"metadata": {"generateName": "c-"}, "data": {"start": "yes"}}
 
@@ -25,25 +26,16 @@ def no_marks(request: Tree) -> Tree:
 
 
 def n312_aggregator_sample_apiserver(a: Asking) -> None:
-    kept: list[Tree] = []
-
-    def serve(call: Call) -> None:
-        if call.command == "GET":
-            return call.answer({"apiVersion": x.group + "/v1", "kind": "FlunderList", "metadata": {}, "items": kept})
-        if call.command == "DELETE":
-            return call.answer(kept.pop())
-        kept.append(json.loads(call.body))
-        call.answer(kept[-1], 201)
     with Extension(a) as x:
-        service = x.aggregate(serve)
+        kept = Flunders(x)
         local = x.make(API_SERVICES, named("v1.local.example.com", spec={"group": "local.example.com", "version": "v1",
                                                                          "groupPriorityMinimum": 1, "versionPriority": 1}))
-        for path in service, local:
+        for path in kept.service, local:
             until(lambda: a.get(path)["status"]["conditions"][0]["status"] == "True", 30, f"{path} is available")
         a.post(a.of(x.group + "/v1") + "/flunders", named("one", apiVersion=x.group + "/v1", kind="Flunder"))
         expect(a.cluster.get("flunders", "-n", a.name)["items"][0]["metadata"]["name"] == "one", "kubectl lists it")
         a.cluster.kubectl("delete", "flunders", "one", "-n", a.name, "--wait=false")
-        expect(not kept, "deleted")
+        expect(not kept.objects, "deleted")
 
 
 def n346_conversion_mixed_list(a: Asking) -> None:
