@@ -2,11 +2,13 @@ add_library(tests_main STATIC support/main.cpp)
 target_include_directories(tests_main PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/generated)
 target_compile_definitions(tests_main PUBLIC DOCTEST_CONFIG_SUPER_FAST_ASSERTS) # to compile, too
 
-add_library(tests_pch OBJECT support/pch.cpp)
-target_link_libraries(tests_pch PUBLIC tests_main CAF::core nlohmann_json::nlohmann_json)
-if(NOT TROUPE_UNITY)
-  target_precompile_headers(tests_pch PRIVATE support/pch.hpp)
-endif()
+foreach(pch tests_pch tests_caf_pch)
+  add_library(${pch} OBJECT support/pch.cpp)
+  target_link_libraries(${pch} PUBLIC tests_main CAF::core nlohmann_json::nlohmann_json)
+  target_compile_options(${pch} PRIVATE -O0)
+  target_precompile_headers(${pch} PRIVATE support/pch.hpp)
+endforeach()
+target_precompile_headers(tests_caf_pch PRIVATE <caf/all.hpp>)
 
 # Checkers that judge histories, used by the simulation, the chaos and the end-to-end tests.
 add_library(tests_check STATIC support/linearizability.cpp)
