@@ -233,6 +233,7 @@ bool actor_core::admit(caf::mailbox_element_ptr& message) {
       in.timers.erase(timer);
     }
   in.notes.push(n);
+  in.noted.store(true, std::memory_order_relaxed);
   return true;
 }
 
@@ -277,8 +278,11 @@ caf::invoke_message_result actor_core::traced(caf::mailbox_element& message,
   auto& in = *inside_;
   auto& tracer = process().tracer();
   auto type = mark_of(message);
-  if (!tracer.recording())
+  if (!tracer.recording()) {
+    if (in.noted.load(std::memory_order_relaxed))
+      in.forget_notes();
     return dispatch(message, consume);
+  }
   note n;
   {
     std::lock_guard lock{in.lock};
@@ -289,12 +293,12 @@ caf::invoke_message_result actor_core::traced(caf::mailbox_element& message,
   trace::record r{
     .id = in.ring->next_id(), .cause = n.cause, .sender = n.sender, .receiver = in.path};
   r.type = type;
-  r.enqueued = n.enqueued;
   r.started = stamp(process());
+  r.enqueued = n.message ? n.enqueued : r.started; // it was sent while nothing was recorded
   if (is_builtin(type, caf::type_nr<caf::error>::value))
     r.outcome = trace::outcome::error;
   for (const auto& probe : in.probes)
-    if (type.rtti && *probe.type == *type.rtti)
+    if (probe.type == type.rtti)
       r.name_object(probe.object(message.content().get(0)));
   handling now{*this, r};
   try {
@@ -361,7 +365,7 @@ envelope actor_core::inside::envelope_of(const actor_core& self,
   else if (!type.rtti || type.rtti == &typeid(deadline_tick) || message.sender == self.address())
     out.kind = message_kind::own;
   for (const auto& probe : probes)
-    if (type.rtti && *probe.type == *type.rtti)
+    if (probe.type == type.rtti)
       out.object = probe.object(message.content().get(0));
   return out;
 }

@@ -39,11 +39,16 @@ public:
   void push(const note& n);
   /// Removes the note of a message; false if there is none.
   bool take(const caf::mailbox_element* message, note& out);
+  void clear() {
+    first_ = {};
+    count_ = 0;
+  }
 
 private:
-  std::vector<note> ring_ = std::vector<note>(8); // a power of two
-  std::size_t head_ = 0;
-  std::size_t count_ = 0;
+  std::uint32_t count_ = 0; // in the ring
+  std::uint32_t head_ = 0;
+  note first_;             // most mailboxes never hold more; without a message: none
+  std::vector<note> ring_; // those behind it; a power of two
 };
 
 /// An actor's time, in ns. Written by the actor alone.
@@ -92,6 +97,7 @@ struct actor_core::inside {
   std::atomic<std::uint64_t> unchecked{0};
 
   spin_lock lock; // notes, timers and the tap: senders and the actor
+  std::atomic<bool> noted{false}; // since recording was last found off
   note_queue notes;
   std::unordered_map<const caf::mailbox_element*, cause_id> timers; // under way, with their causes
   std::shared_ptr<diversion> tapped;                                // null: no tap
@@ -108,6 +114,9 @@ struct actor_core::inside {
                        trace::path_id sender) const;
   /// Tells those who watch of the message at hand.
   void show(const actor_core& self, const caf::mailbox_element& message) const;
+
+  /// While nothing is recorded nobody takes them, and a later message may get the same address.
+  void forget_notes();
 
   /// Opens an ask; true when a tick has to be scheduled at its deadline.
   bool open(std::uint64_t response, time_point due);

@@ -143,6 +143,7 @@ void writer::write(instant now, bool all) {
       return failed(done.error(), now);
     unsaid_ = 0;
     saved_ = 0;
+    saved_at_ = now; // under load the rest is in a block soon, and encoded once
     builder_.clear();
   }
   if (all || now - saved_at_ >= save_every)

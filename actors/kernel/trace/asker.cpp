@@ -8,14 +8,15 @@ namespace troupe::kernel::trace {
 
 std::string asker::text() const {
   constexpr std::size_t longest[] = {64, 16, 160, 64, 46, 55, 400};
-  std::string out;
   const std::string* fields[] = {&user, &verb, &path, &agent, &address, &parent, &note};
-  for (std::size_t i = 0; i < std::size(fields); ++i) {
-    if (i != 0)
-      out += '\n';
+  auto size = std::size(fields) - 1;
+  for (std::size_t i = 0; i < std::size(fields); ++i)
+    size += std::min(fields[i]->size(), longest[i]);
+  std::string out(size, '\n');
+  auto* to = out.data();
+  for (std::size_t i = 0; i < std::size(fields); ++i, ++to)
     for (char c : std::string_view{*fields[i]}.substr(0, longest[i]))
-      out += static_cast<unsigned char>(c) < ' ' ? ' ' : c;
-  }
+      *to++ = static_cast<unsigned char>(c) < ' ' ? ' ' : c;
   return out;
 }
 

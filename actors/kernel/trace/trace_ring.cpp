@@ -22,6 +22,14 @@ std::uint64_t pack(path_id high, path_id low) {
 /// Where the text of a piece stands: around the id and the word that says what the record is.
 std::size_t text_word(std::size_t i) { return i < 6 ? 1 + i : 2 + i; }
 
+/// The ring is larger than the caches: a slot that is fetched only when its turn comes is waited
+/// for.
+[[gnu::always_inline]] inline void fetch_ahead(const recorder::ring& of, std::uint64_t position) {
+  const auto& soon = of.ring_slots[(position + 8) & (of.slots - 1)];
+  __builtin_prefetch(&soon.sequence);
+  __builtin_prefetch(&soon.body.back());
+}
+
 /// Work on a driver's thread has the type of a function object; it is called by who ordered it:
 /// "kernel::run<storage::(anonymous namespace)::write_next(...)::{lambda()#1}>..." is
 /// "storage::write_next".
@@ -102,6 +110,7 @@ recorder::ring::slot* recorder::ring::claim(std::uint64_t position) {
     return nullptr;
   }
   std::atomic_thread_fence(std::memory_order_release);
+  fetch_ahead(*this, position);
   return &to;
 }
 
@@ -172,6 +181,7 @@ bool recorder::ring::read_text(std::uint64_t position, std::string& to) const {
 }
 
 bool recorder::ring::read(std::uint64_t position, record& to) const {
+  fetch_ahead(*this, position);
   const auto& from = ring_slots[position & (slots - 1)];
   if (from.sequence.load(std::memory_order_acquire) != 2 * position + 2)
     return false;

@@ -58,7 +58,7 @@ struct record {
 struct recorder::ring {
   static constexpr std::size_t words = 15;
   static constexpr std::size_t text_bytes = (words - 2) * 8; // of a piece
-  struct slot {
+  struct alignas(64) slot {
     std::atomic<std::uint64_t> sequence{0};
     std::array<std::atomic<std::uint64_t>, words> body{};
   };
@@ -84,11 +84,12 @@ struct recorder::ring {
   std::string path(path_id id) const;
 
   std::string process;
-  std::uint64_t tag; // in the upper 24 bits
-  std::size_t slots; // a power of two, or 0
+  // Each message needs all of these: one cache line.
+  alignas(64) std::uint64_t tag; // in the upper 24 bits
+  std::size_t slots;             // a power of two, or 0
   std::unique_ptr<slot[]> ring_slots;
-  alignas(64) std::atomic<std::uint64_t> head{0};
-  alignas(64) std::atomic<std::uint64_t> ids{1};
+  std::atomic<std::uint64_t> head{0};
+  std::atomic<std::uint64_t> ids{1};
   std::atomic<std::uint64_t> missed{0};
 
   slot* claim(std::uint64_t position);

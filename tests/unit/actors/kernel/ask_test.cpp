@@ -257,6 +257,23 @@ TEST_CASE("trace: following gives each event once, and a lost cause is lost") {
   CHECK(third.events[1].causes == std::vector{third.events[0].id}); // not into the asker
 }
 
+TEST_CASE("trace: messages that wait while it is turned off and on keep true times") {
+  deterministic world;
+  auto shelf = spawn_shelf(world.at("shelf"));
+  auto& tracer = world.process->tracer();
+  for (auto on : {false, true}) {
+    for (int i = 0; i < 20; ++i)
+      kernel::tell(shelf, put{"a"});
+    tracer.set_recording(on);
+    world.settle();
+    world.advance(1min);
+  }
+  auto events = tracer.snapshot();
+  CHECK(events.size() == 20);
+  for (const auto& e : events)
+    CHECK(e.started - e.enqueued < 1s);
+}
+
 TEST_CASE("trace: what an actor does first is caused by what made it be spawned") {
   deterministic world;
   auto shelf = spawn_shelf(world.at("shelf"));
