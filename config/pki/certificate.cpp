@@ -221,6 +221,10 @@ result<std::vector<certificate>> read_bundle(std::string_view pem) {
       return openssl_failure("reading a certificate's key", reason::bad_request);
     }
     out.push_back(certificate::adopt(read));
+    if (ASN1_TIME_check(X509_get0_notBefore(read)) != 1
+        || ASN1_TIME_check(X509_get0_notAfter(read)) != 1)
+      return failure{.reason = reason::bad_request,
+                     .message = "reading a certificate: its dates are no dates"};
   }
   if (out.empty())
     return openssl_failure("reading a certificate", reason::bad_request);

@@ -1,3 +1,4 @@
+#include "config/codec/base64.hpp"
 #include "config/pki/certificate.hpp"
 
 #include <doctest/doctest.h>
@@ -86,6 +87,19 @@ TEST_CASE("bundle: every certificate of the text is read") {
   REQUIRE(all.size() == 2);
   CHECK(all[1].who().name == "b");
   CHECK(read_bundle("nothing").error().reason == reason::bad_request);
+}
+
+TEST_CASE("bundle: a certificate whose date is none is refused") {
+  auto pem = authority::generate("a", now)->cert().to_pem();
+  auto text = pem.substr(pem.find('\n'));
+  text.resize(text.find('-'));
+  std::erase(text, '\n');
+  auto bytes = codec::from_base64(text).value_or("");
+  bytes.at(bytes.find("Z\x17\x0d") + 5) = '9'; // the month in which it ends
+  auto read = read_bundle("-----BEGIN CERTIFICATE-----\n" + codec::to_base64(bytes)
+                          + "\n-----END CERTIFICATE-----\n");
+  REQUIRE(!read);
+  CHECK(read.error().message.ends_with("its dates are no dates"));
 }
 
 } // namespace
