@@ -108,6 +108,21 @@ bool is_stray_init(const std::string& process, const std::vector<std::string>& c
   });
 }
 
+/// crun binds its own program to a file for a moment. Killed then, it leaves that.
+std::vector<std::string> mounts_of_crun() {
+  std::vector<std::string> out;
+  std::ifstream table("/proc/self/mountinfo");
+  for (std::string line; std::getline(table, line);) {
+    std::string source;
+    std::string at;
+    if (line.find("/crun /tmp/crun.") != std::string::npos
+        && std::istringstream(line) >> source >> source >> source >> source >> at
+        && source.ends_with("/crun") && at.size() == std::string_view{"/tmp/crun.XXXXXX"}.size())
+      out.push_back(at);
+  }
+  return out;
+}
+
 } // namespace
 
 estate estate_of(const options& with) {
@@ -128,6 +143,7 @@ void settle(const options& with, const estate& left) {
 }
 
 void end_strays(const options& with) {
+  auto mounts = mounts_of_crun(); // first: who still needs one is then found below
   for (const auto& pid : entries_of("/proc")) {
     if (pid.find_first_not_of("0123456789") != std::string::npos)
       continue;
@@ -135,9 +151,15 @@ void end_strays(const options& with) {
     // Opened before it is judged: no heir of its pid gets the signal.
     runtime::descriptor handle(open(process.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     auto command = command_of(process);
+    if (!command.empty() && command.front().ends_with("crun"))
+      mounts.clear();
     if (handle && !command.empty()
         && (is_stray_shim(with, process, command) || is_stray_init(process, command)))
       syscall(SYS_pidfd_send_signal, handle.get(), SIGKILL, nullptr, 0);
+  }
+  for (const auto& path : mounts) {
+    runtime::unmount(path);
+    unlink(path.c_str());
   }
 }
 

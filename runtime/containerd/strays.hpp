@@ -19,8 +19,9 @@ struct estate {
 /// started or are deleted already, and the networks that no bundle uses.
 void settle(const options& with, const estate& left);
 
-/// Kills shims without bundles, and each `runc init` that nobody can start any more. Safe at any
-/// moment. Reads the command line of every process: some milliseconds.
+/// Kills shims without bundles, and each `runc init` that nobody can start any more; removes what a
+/// killed crun has mounted. Safe at any moment. Reads the command line of every process: some
+/// milliseconds.
 void end_strays(const options& with);
 
 } // namespace troupe::containerd
