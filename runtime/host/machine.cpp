@@ -194,6 +194,10 @@ public:
   result<std::string> last_words(const std::string& message, const std::string& log) override {
     return stream::last_words(message, log);
   }
+  result<std::optional<std::string>> read(const file_to_read& what) override {
+    OR_RETURN(auto bytes, read_below(what));
+    return std::optional{std::move(bytes)};
+  }
 
 private:
   /// The kernel may refuse while they use more: eviction sees to that.

@@ -53,6 +53,12 @@ struct subpath_to_mount {
   bool shared = false; // the node sees what a container mounts in it
   bool operator==(const subpath_to_mount&) const = default;
 };
+/// A file that a container has written. Its links, too, lead to what is in the volume only.
+struct file_to_read {
+  std::string volume;
+  std::string below;
+  std::size_t most = 0; // bytes
+};
 /// What a control group gets. 0: left as it is; a limit of -1: none.
 struct group_to_limit {
   std::string path;
@@ -152,6 +158,10 @@ public:
   virtual result<void> remove_log(const std::string& root, const std::string& path,
                                   const std::string& name) = 0;
   virtual result<std::string> last_words(const std::string& message, const std::string& log) = 0;
+  /// Nothing: this machine's containers have no files. Fails with not_found when it is not there.
+  virtual result<std::optional<std::string>> read(const file_to_read&) {
+    return std::optional<std::string>{};
+  }
 };
 
 /// Where all pods together are.

@@ -13,6 +13,10 @@ result<void> show(const content_to_show& what);
 
 result<void> mount_subpath(const subpath_to_mount& what);
 
+/// Fails with not_found when it is not there; with invalid when it is no plain file of the volume,
+/// or too large.
+result<std::string> read_below(const file_to_read& what);
+
 /// What is mounted below a directory (a path without links), inner ones first.
 std::vector<std::string> mounted_below(const std::string& directory);
 

@@ -5,7 +5,7 @@
 namespace troupe::fuzz {
 
 std::span<const surface> surfaces() {
-  static constexpr std::array<surface, 16> all{{{"json", run_json},
+  static constexpr std::array<surface, 17> all{{{"json", run_json},
                                                 {"yaml", run_yaml},
                                                 {"protobuf", run_protobuf},
                                                 {"patches", run_patches},
@@ -20,6 +20,7 @@ std::span<const surface> surfaces() {
                                                 {"tokens", run_tokens},
                                                 {"frames", run_frames},
                                                 {"debugger", run_debugger},
+                                                {"variables", run_variables},
                                                 {"trace", run_trace}}};
   return all;
 }

@@ -121,7 +121,7 @@ void add_service(const service& s, variables& out) {
 
 std::set<reference> needed(const pod& p) {
   std::set<reference> out;
-  for (const auto* list : {&p.init, &p.containers})
+  for (const auto* list : {&p.init, &p.containers, &p.ephemeral})
     for (const auto& c : *list) {
       for (const auto& from : c.env_from)
         out.insert({from.secret, from.name});
@@ -215,6 +215,8 @@ result<std::optional<std::string>> value_of(const pod& p, const container& c, co
     OR_RETURN(auto text, resource_of(p, c, *amount, around));
     return std::optional(std::move(text));
   }
+  if (const auto* file = std::get_if<from_file>(&v.value))
+    return file->read;
   const auto& key = std::get<from_key>(v.value);
   auto object = known.find({key.secret, key.name});
   if (object == known.end()) {
@@ -249,9 +251,11 @@ result<variables> environment_of(const pod& p, const container& c, const referen
   auto service_env = service_variables(p, services);
   for (const auto& v : c.env) {
     if (const auto* literal = std::get_if<std::string>(&v.value)) {
-      auto all = service_env; // variables of the pod's own hide them
-      for (const auto& [name, value] : out)
-        set(all, name, value);
+      variables all;
+      if (literal->find("$(") != std::string::npos) {
+        all = out; // the first of a name counts: the pod's own hide those of Services
+        all.insert(all.end(), service_env.begin(), service_env.end());
+      }
       set(out, v.name, expand(*literal, all));
       continue;
     }
@@ -259,8 +263,11 @@ result<variables> environment_of(const pod& p, const container& c, const referen
     if (value)
       set(out, v.name, *std::move(value));
   }
+  std::set<std::string> taken;
+  for (const auto& [name, value] : out)
+    taken.insert(name);
   for (auto& [name, value] : service_env)
-    if (std::none_of(out.begin(), out.end(), [&](const auto& v) { return v.first == name; }))
+    if (taken.insert(name).second)
       out.emplace_back(name, std::move(value));
   return out;
 }

@@ -93,6 +93,9 @@ env_var read_env(const json& in) {
     out.value = from_key{false, text(c, "name"), text(c, "key"), value(c, "optional", false)};
   else if (const auto& s = at(from, "secretKeyRef"); !s.is_null())
     out.value = from_key{true, text(s, "name"), text(s, "key"), value(s, "optional", false)};
+  else if (const auto& file = at(from, "fileKeyRef"); !file.is_null())
+    out.value = from_file{text(file, "volumeName"), text(file, "path"), text(file, "key"),
+                          value(file, "optional", false)};
   return out;
 }
 

@@ -37,9 +37,18 @@ struct from_key {
   bool optional = false;
   bool operator==(const from_key&) const = default;
 };
+/// Of a file that an earlier container wrote.
+struct from_file {
+  std::string volume;
+  std::string path; // below it
+  std::string key;
+  bool optional = false;
+  std::optional<std::string> read{}; // the value, once the file was read
+  bool operator==(const from_file&) const = default;
+};
 struct env_var {
   std::string name;
-  std::variant<std::string, from_field, from_resource, from_key> value;
+  std::variant<std::string, from_field, from_resource, from_key, from_file> value;
   bool operator==(const env_var&) const = default;
 };
 /// All keys of a ConfigMap or Secret (envFrom).

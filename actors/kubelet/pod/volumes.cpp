@@ -173,17 +173,32 @@ result<std::vector<runtime::content_to_show>> contents_of(const pod& p, const no
   return out;
 }
 
+std::vector<runtime::directory_to_make> directories_of(const pod& p, const node_facts& node) {
+  auto own = pod_directory(p, node);
+  auto logs = log_directory(p, node);
+  std::vector<runtime::directory_to_make> out{{own, 0750}, {own + "/volumes", 0750}, {logs}};
+  for (const auto* list : {&p.init, &p.containers})
+    for (const auto& c : *list)
+      out.push_back({logs + "/" + c.name});
+  return out;
+}
+
+void leave_out(runtime::preparation& wanted, const runtime::preparation& made) {
+  auto drop = [](auto& from, const auto& there) {
+    std::erase_if(from, [&](const auto& one) { return std::ranges::count(there, one) != 0; });
+  };
+  drop(wanted.directories, made.directories);
+  drop(wanted.contents, made.contents);
+  drop(wanted.files, made.files);
+  if (wanted.groups == made.groups) // all or none: one may be the sum of others
+    wanted.groups.clear();
+}
+
 result<runtime::preparation> preparation_of(const pod& p, const node_facts& node,
                                             const references& known,
                                             const std::vector<std::string>& addresses,
                                             const held_tokens& tokens) {
-  runtime::preparation out;
-  out.directories.push_back({pod_directory(p, node), 0750});
-  out.directories.push_back({pod_directory(p, node) + "/volumes", 0750});
-  out.directories.push_back({log_directory(p, node)});
-  for (const auto* list : {&p.init, &p.containers})
-    for (const auto& c : *list)
-      out.directories.push_back({log_directory(p, node) + "/" + c.name});
+  runtime::preparation out{.directories = directories_of(p, node)};
   for (const auto& v : p.volumes) {
     auto path = volume_directory(p, v, node);
     if (v.source == "hostPath") {

@@ -15,6 +15,12 @@ result<runtime::preparation> preparation_of(const pod& p, const node_facts& node
                                             const std::vector<std::string>& addresses,
                                             const held_tokens& tokens = {});
 
+/// Only the pod's own directories and those of its logs.
+std::vector<runtime::directory_to_make> directories_of(const pod& p, const node_facts& node);
+
+/// Takes away what has just been made as it is wanted.
+void leave_out(runtime::preparation& wanted, const runtime::preparation& made);
+
 /// Only what follows ConfigMaps, Secrets, tokens and the pod's own fields.
 result<std::vector<runtime::content_to_show>> contents_of(const pod& p, const node_facts& node,
                                                           const references& known,

@@ -168,6 +168,10 @@ void plan_and_act(pointer self) {
 }
 
 void looked(pointer self) {
+  if (self->state.limiting) {
+    self->state.after_limits = unless_outdated(self, [self] { looked(self); });
+    return;
+  }
   find_room(self, [self](step_end how) {
     if (how == step_end::done)
       plan_and_act(self);

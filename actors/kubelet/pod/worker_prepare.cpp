@@ -59,6 +59,26 @@ container_setup problem(std::string reason, const failure& why) {
   return out;
 }
 
+/// Where a container leaves its termination message.
+void add_message_file(const state& s, const std::string& name, std::uint32_t attempt,
+                      runtime::preparation& to) {
+  auto message = message_file(s.spec, name, attempt, *s.with->node);
+  to.directories.push_back({message.substr(0, message.rfind('/'))});
+  to.files.push_back({message, {}, 0666});
+}
+
+/// What the first container needs that does not depend on the sandbox.
+runtime::preparation plan_early(const state& s) {
+  const auto& node = *s.with->node;
+  runtime::preparation out{.directories = directories_of(s.spec, node)};
+  if (auto contents = contents_of(s.spec, node, s.known_refs, {}, s.tokens))
+    out.contents = std::move(*contents);
+  const auto& first = s.spec.init.empty() ? s.spec.containers : s.spec.init;
+  if (s.seen.containers.empty() && !first.empty())
+    add_message_file(s, first.front().name, 0, out);
+  return out;
+}
+
 /// What the machine has to make, and what the runtime is told of it.
 struct prepared {
   runtime::preparation files;
@@ -94,10 +114,8 @@ prepared plan_container(const state& s, const container_to_make& what) {
   if (!parts)
     return {{}, problem("CreateContainerConfigError", parts.error())};
   files->subpaths = std::move(*parts);
-  auto message = message_file(s.spec, what.c.name, what.attempt, *s.with->node);
-  files->directories.push_back({message.substr(0, message.rfind('/'))});
   files->directories.push_back({log_directory(s.spec, *s.with->node) + "/" + what.c.name});
-  files->files.push_back({message, {}, 0666});
+  add_message_file(s, what.c.name, what.attempt, *files);
   auto& spaces = config->security.namespaces;
   if (const auto* target = latest_in(s.seen, sandbox->id, what.c.target);
       target != nullptr && spaces.pid == runtime::namespace_mode::container)
@@ -126,17 +144,32 @@ void add_devices(pointer self, container_setup setup, std::function<void(contain
 void prepare_early(pointer self, const std::function<void()>& then) {
   auto write = [self, then] {
     const auto& s = self->state;
-    const auto& node = *s.with->node;
-    runtime::preparation what{
-      .directories = {{pod_directory(s.spec, node), 0750}, {log_directory(s.spec, node)}}};
-    if (auto contents = contents_of(s.spec, node, s.known_refs, {}, s.tokens))
-      what.contents = std::move(*contents);
+    auto what = plan_early(s);
     kernel::run(
       *self, *s.with->files, [machine = s.with->host, what] { return machine->prepare(what); },
       prepare_deadline)
-      .then([then](const result<void>&) { then(); });
+      .then([self, what, then](const result<void>& r) {
+        self->state.ahead = r ? what : runtime::preparation{};
+        then();
+      });
   };
   fetch_references(self, [self, write](const result<void>&) { fetch_tokens(self, write); });
+}
+
+void limit_groups(pointer self) {
+  auto& s = self->state;
+  runtime::preparation what{.groups = limits_of(s.spec, *s.with->node)};
+  s.limiting = true;
+  kernel::run(
+    *self, *s.with->files, [machine = s.with->host, what] { return machine->prepare(what); },
+    prepare_deadline)
+    .then([self, groups = what.groups](const result<void>& r) {
+      self->state.limiting = false;
+      if (r)
+        self->state.ahead.groups = groups;
+      if (auto then = std::exchange(self->state.after_limits, nullptr))
+        then();
+    });
 }
 
 void prepare_sandbox(pointer self, std::uint32_t attempt,
@@ -164,6 +197,7 @@ void prepare_container(pointer self, container_to_make made,
   if (next.setup.problem)
     return then(std::move(next.setup));
   auto print = print_of(next.files.contents);
+  leave_out(next.files, std::exchange(s.ahead, {}));
   kernel::run(
     *self, *s.with->files,
     [machine = s.with->host, files = std::move(next.files)] { return machine->prepare(files); },
@@ -219,6 +253,7 @@ void show_again(pointer self) {
     return;
   runtime::preparation what;
   what.contents = std::move(*now);
+  s.ahead = {};
   kernel::run(
     *self, *s.with->files, [machine = s.with->host, what] { return machine->prepare(what); },
     prepare_deadline)

@@ -111,7 +111,12 @@ void find_images(pointer self, const attempt_ptr& a) {
   };
   fetch_images(self, a->c, missed, [self, a](runtime::image image) {
     a->image = std::move(image);
-    prepare(self, a);
+    read_variables(self, a->c, [self, a](result<container> whole) {
+      if (!whole)
+        return failed(self, a, {"CreateContainerConfigError", whole.error().message});
+      a->c = std::move(*whole);
+      prepare(self, a);
+    });
   });
 }
 
@@ -127,6 +132,7 @@ void run(pointer self, const run_sandbox& what, step_done then) {
       return sync(self); // the pod is to end by now, and this with it
     if (r) {
       self->state.known.sandbox.reset();
+      limit_groups(self);
     } else {
       auto text = "Failed to create pod sandbox: " + r.error().message;
       note(self, true, "FailedCreatePodSandBox", text);

@@ -47,6 +47,9 @@ struct state {
   bool following = false; // they are being read again
   held_tokens tokens;
   disk_state mounts;
+  runtime::preparation ahead; // made for the first container while the runtime was at work
+  bool limiting = false;      // the pod's groups are getting their limits: nothing is planned
+  std::function<void()> after_limits;
   std::size_t shown = 0; // a print of what its volumes show
   std::string handler;   // of its RuntimeClass
   runtime::pod_state seen;
@@ -100,6 +103,11 @@ void fetch_images(pointer self, const container& c, const image_failed& failed,
 /// While the sandbox is being made: the images that will be needed first.
 void look_for_images(pointer self);
 
+/// worker_variables.cpp
+/// `then` gets the container with the values that it takes from files, or why one is missing.
+void read_variables(pointer self, const container& c,
+                    const std::function<void(result<container>)>& then);
+
 /// worker_resize.cpp
 /// Asks for what the pod wants and was not granted yet. Ends with `done`, also when it is refused.
 void find_room(pointer self, const step_done& then);
@@ -140,6 +148,8 @@ void add_last_words(state& s);
 /// worker_prepare.cpp
 /// What can be written while the sandbox is being made. What fails is found with a container.
 void prepare_early(pointer self, const std::function<void()>& then);
+/// Likewise while the new sandbox is looked at: the runtime has made the groups by then.
+void limit_groups(pointer self);
 void prepare_sandbox(pointer self, std::uint32_t attempt,
                      std::function<void(result<runtime::sandbox_config>)> then);
 struct container_to_make {

@@ -1,0 +1,55 @@
+// What a container needs to start: variables from files, and what was made ahead of it.
+#include "actors/kubelet/pod/env_file.hpp"
+#include "actors/kubelet/pod/volumes.hpp"
+#include "tests/unit/actors/kubelet/pods.hpp"
+
+#include <doctest/doctest.h>
+
+namespace troupe::kubelet::testing {
+namespace {
+
+TEST_CASE("a file of variables: the value of A, or what is wrong") {
+  using namespace std::string_literals;
+  const std::vector<std::pair<std::string, std::string>> rows{
+    {"A='b'", "b"},
+    {"A=''", ""},
+    {"A=", ""},
+    {"A= 'b'", ""},
+    {"A=b c \r\n", "b c"},
+    {"\n # A='a'\n\tA='$b # \\' # c\nA='d'", "$b # \\"},
+    {"B='\nA=inside\n'\r\nA='1\n2'\r\n", "1\n2"},
+    {"\xef\xbb\xbf\x41='\xc3\xa4'", "\xc3\xa4"},
+    {"\xff\xfe\x41\0=\0b\0"s, "b"},
+    {"", "! it has no key A"},
+    {"AA='b'\na='b'", "! it has no key A"},
+    {"\nA ='b'", "! line 2: it does not begin with KEY=: write KEY='value'"},
+    {"B='\n'\nsecret\nA='b'", "! line 3: it does not begin with KEY=: write KEY='value'"},
+    {"A='b\n", "! line 1: its quote is not closed: write KEY='value'"},
+    {"A='b'c", "! line 1: something follows the closing quote: write KEY='value'"},
+    {"A=\"b\"", "! line 1: it has double quotes: write KEY='value'"},
+    {"A='\xe4'", "! it is no text in a known encoding: write it as UTF-8"},
+  };
+  for (const auto& row : rows) {
+    auto found = value_in_file(row.first, "A");
+    CHECK((found ? *found : "! " + found.error().message) == row.second);
+  }
+}
+
+TEST_CASE("what was made ahead is left out, unless it is wanted otherwise by now") {
+  const runtime::preparation made{.directories = {{"/a"}},
+                                  .contents = {{"/same", {{"k", "v"}}}, {"/ip", {{"k", ""}}}},
+                                  .files = {{"/f"}},
+                                  .groups = {{"/all"}, {"/all/pod"}}};
+  auto wanted = made;
+  leave_out(wanted, made);
+  CHECK(wanted == runtime::preparation{});
+  wanted = made;
+  wanted.contents[1].files[0].content = "10.0.0.1";
+  wanted.groups[1].cpu_shares = 2;
+  const runtime::preparation left{.contents = {wanted.contents[1]}, .groups = wanted.groups};
+  leave_out(wanted, made);
+  CHECK(wanted == left);
+}
+
+} // namespace
+} // namespace troupe::kubelet::testing
