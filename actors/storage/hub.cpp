@@ -16,7 +16,7 @@ constexpr duration abandoned_after = 90s; // nobody asked
 constexpr duration history_deadline = 30s;
 constexpr std::size_t history_page = 1000;
 constexpr std::uint64_t few_changes = 10;       // between two bookmarks: a quiet time
-constexpr std::size_t quiet_window = 4U << 20U; // bytes; what is older is read from the history
+constexpr std::size_t quiet_window = 1U << 20U; // bytes; what is older is read from the history
 
 struct look {
   using local_only = void;

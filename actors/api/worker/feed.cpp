@@ -2,6 +2,20 @@
 
 namespace troupe::api_worker {
 
+namespace {
+
+std::size_t bytes_held(const pipeline::seen_change& c) {
+  auto of = [](const api::object_ptr& o) { return o && o->body ? o->body->size() : 0; };
+  return of(c.now) + of(c.before);
+}
+
+} // namespace
+
+void feed::add(change_ptr what) {
+  bytes_ += bytes_held(*what);
+  kept_.push_back(std::move(what));
+}
+
 bool feed::read(reader& r, const std::function<bool(const pipeline::seen_change&)>& visit) const {
   for (bool more = true; more && r.next < end(); ++r.next) {
     const auto& c = *kept_[r.next - first_];
@@ -22,7 +36,11 @@ bool feed::read(reader& r, const std::function<bool(const pipeline::seen_change&
 }
 
 void feed::trim(std::uint64_t least) {
-  while (kept_.size() > most_kept || (kept_.size() > kept_for_newcomers && first_ < least)) {
+  auto plenty = [this] {
+    return kept_.size() > kept_for_newcomers || bytes_ > bytes_for_newcomers;
+  };
+  while (kept_.size() > most_kept || (first_ < least && plenty())) {
+    bytes_ -= bytes_held(*kept_.front());
     start_ = kept_.front()->at;
     kept_.pop_front();
     ++first_;

@@ -32,7 +32,7 @@ public:
   /// Will be told every change after `start`.
   explicit feed(revision start) : start_(start) {}
 
-  void add(change_ptr what) { kept_.push_back(std::move(what)); }
+  void add(change_ptr what);
   /// Every change up to there was added.
   void complete(revision up_to) { up_to_ = std::max(up_to_, up_to); }
 
@@ -54,9 +54,11 @@ private:
   revision up_to_{};
   std::uint64_t first_ = 0; // the number of the first change kept
   std::deque<change_ptr> kept_;
+  std::size_t bytes_ = 0; // of their objects
 };
 
 inline constexpr std::size_t most_kept = 1024; // changes
 inline constexpr std::size_t kept_for_newcomers = 64;
+inline constexpr std::size_t bytes_for_newcomers = 1U << 20U;
 
 } // namespace troupe::api_worker

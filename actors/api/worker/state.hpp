@@ -79,6 +79,7 @@ struct api_state {
   bool viewing = false;
   /// The last changes read, behind their bytes, for the feeds that see the same ones.
   std::deque<std::pair<std::size_t, std::shared_ptr<const pipeline::seen_change>>> seen;
+  revision newest_seen{}; // most changes are newer, and need no search
   std::size_t seen_bytes = 0;
 };
 

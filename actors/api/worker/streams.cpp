@@ -9,7 +9,7 @@ namespace troupe::api_worker {
 namespace {
 
 constexpr std::size_t seen_changes = 1024; // kept for other feeds of the same change
-constexpr std::size_t most_seen_bytes = 4U << 20U;
+constexpr std::size_t most_seen_bytes = 1U << 20U;
 
 failure no_such_stream() {
   return {.reason = reason::gone,
@@ -22,11 +22,13 @@ failure too_old(const std::string& why = {}) {
 }
 
 feed::change_ptr see(api_state& s, const std::shared_ptr<const store::change>& c) {
-  auto known = std::find_if(s.seen.rbegin(), s.seen.rend(), [&](const auto& entry) {
-    return entry.second->at == c->at && entry.second->key == c->key();
-  });
-  if (known != s.seen.rend())
-    return known->second;
+  if (c->at <= std::exchange(s.newest_seen, std::max(s.newest_seen, c->at))) {
+    auto known = std::find_if(s.seen.rbegin(), s.seen.rend(), [&](const auto& entry) {
+      return entry.second->at == c->at && entry.second->key == c->key();
+    });
+    if (known != s.seen.rend())
+      return known->second;
+  }
   auto read = pipeline::see(*c);
   if (!read)
     return nullptr; // no object: none of our keys

@@ -98,3 +98,18 @@ TEST_CASE("api feed: what all have is forgotten but for a few, and a slow reader
   CHECK(all.serves({.after = newcomer}));
   CHECK_FALSE(all.serves({.after = revision{raw(newcomer) - 1}}));
 }
+
+TEST_CASE("feed: of large objects few are kept for newcomers, and all for who has not read them") {
+  auto large = std::make_shared<api::object>();
+  large->body = share(std::string(bytes_for_newcomers / 4, 'x'));
+  feed all{revision{}};
+  auto slow = all.begin({});
+  for (std::uint64_t i = 1; i <= 10; ++i)
+    all.add(std::make_shared<const pipeline::seen_change>(
+      pipeline::seen_change{.at = revision{i}, .key = "x", .now = large, .before = large}));
+  all.trim(slow.next);
+  CHECK(read(all, slow).keys.size() == 10);
+  all.trim(slow.next);
+  CHECK(all.serves({.after = revision{8}}));
+  CHECK_FALSE(all.serves({.after = revision{7}}));
+}
