@@ -15,6 +15,15 @@ namespace {
 
 using json = nlohmann::json;
 
+/// Normal events wait so long: the status that follows one is written first, and those of a start
+/// share a write to the disk.
+constexpr auto gathering = 20ms;
+
+struct gathered {
+  using local_only = void;
+};
+using recorder_interface = recorder_actor::extend<proto::tell<gathered>>;
+
 /// An Event that the API has, or will have.
 struct remembered {
   std::string name;
@@ -32,7 +41,7 @@ struct recorder_state {
   std::size_t in_flight = 0;
   std::uint64_t clock = 0;
 };
-using pointer = kernel::self_ptr<recorder_actor, recorder_state>;
+using pointer = kernel::self_ptr<recorder_interface, recorder_state>;
 
 std::string key_of(const happened& e) {
   return e.kind + '\0' + e.uid + '\0' + e.field + '\0' + e.reason + '\0' + e.message;
@@ -126,7 +135,7 @@ void pump(pointer self) {
   }
 }
 
-recorder_actor::behavior_type recorder(pointer self, const recorder_settings& with) {
+recorder_interface::behavior_type recorder(pointer self, const recorder_settings& with) {
   self->state.with = with;
   self->state.random = self->process().random("kubelet/events");
   return {
@@ -135,15 +144,19 @@ recorder_actor::behavior_type recorder(pointer self, const recorder_settings& wi
       if (s.waiting.size() == s.with.waiting)
         s.waiting.pop_front();
       s.waiting.push_back(m);
-      pump(self);
+      if (m.warning || s.waiting.size() >= s.with.in_flight)
+        pump(self);
+      else if (s.waiting.size() == 1)
+        self->after(gathering, gathered{});
     },
+    [self](const gathered&) { pump(self); },
   };
 }
 
 } // namespace
 
 recorder_actor spawn_recorder(const kernel::place& at, recorder_settings with) {
-  return kernel::spawn<recorder_actor, recorder_state>(at, recorder, std::move(with));
+  return kernel::spawn<recorder_interface, recorder_state>(at, recorder, std::move(with));
 }
 
 } // namespace troupe::kubelet

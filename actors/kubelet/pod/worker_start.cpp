@@ -88,9 +88,9 @@ void create(pointer self, const attempt_ptr& a, container_setup made) {
       if (self->state.interrupt)
         return a->then(step_end::look);
       a->id = std::move(r->id);
+      begin(self, a);
       link_log(self, a, log);
       note(self, false, "Created", "Created container: " + a->c.name, a->c.name);
-      begin(self, a);
     }));
 }
 
@@ -132,13 +132,15 @@ void run(pointer self, const run_sandbox& what, step_done then) {
       return sync(self); // the pod is to end by now, and this with it
     if (r) {
       self->state.known.sandbox.reset();
-      limit_groups(self);
+      hush(self);
     } else {
       auto text = "Failed to create pod sandbox: " + r.error().message;
       note(self, true, "FailedCreatePodSandBox", text);
       note_sandbox_failure(self->state.known, {"FailedCreatePodSandBox", text}, self->now());
     }
     then(step_end::look);
+    if (r)
+      limit_groups(self);
   };
   ++self->state.sandboxes_made;
   look_for_images(self);

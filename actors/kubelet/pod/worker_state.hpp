@@ -74,6 +74,7 @@ struct state {
   revision told_at{};                           // with which version of the object
   bool telling = false;
   bool hushed = false;
+  std::optional<plan> untold; // the last one while it was hushed
   std::string under_way; // being told
   std::string to_tell;   // sent once the one under way is answered
   std::function<void()> after_told;

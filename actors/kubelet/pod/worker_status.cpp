@@ -171,6 +171,11 @@ void send(pointer self) {
 
 void tell_status(pointer self, const plan& next) {
   auto& s = self->state;
+  s.untold.reset();
+  if (s.hushed && s.seen.containers.empty() && !next.steps.empty() && !s.spec.meta.deleted) {
+    s.untold = next;
+    return;
+  }
   auto status =
     status_of(s.spec, s.seen, s.known, next, {s.with->node->address, s.with->runtime_name},
               status_before(s), self->now());
@@ -179,17 +184,18 @@ void tell_status(pointer self, const plan& next) {
   if (text == last_words(s) && !contradicted(s, status))
     return;
   s.to_tell = std::move(text);
-  auto begins = s.seen.containers.empty() && !next.steps.empty() && !s.spec.meta.deleted;
-  if (!s.telling && !(s.hushed && begins))
+  if (!s.telling)
     send(self);
 }
 
 void hush(pointer self) {
-  self->state.hushed = true;
+  if (std::exchange(self->state.hushed, true))
+    return;
   self->after(quick_start, resumed{[self] {
-                self->state.hushed = false;
-                if (!self->state.telling && !self->state.to_tell.empty())
-                  send(self);
+                auto& s = self->state;
+                s.hushed = false;
+                if (auto next = std::exchange(s.untold, {}); next && !s.gone && !s.removed)
+                  tell_status(self, *next);
               }});
 }
 
