@@ -102,7 +102,8 @@ at_once perform(pointer self, const job_ptr& j, order::get_view o) {
   using kind = pipeline::freshness::kind;
   using how = storage::get_view::freshness;
   const auto& replica = self->state.with.replica;
-  auto take = [=](const result<storage::viewed>& v) {
+  auto take = [=, cause = kernel::trace::current_cause()](const result<storage::viewed>& v) {
+    const kernel::trace::scope as{cause}; // one round of the masters answers many requests
     if (v)
       return tell(self, j, event::viewed{v->of});
     tell(self, j, event::view_failed{v.error()});

@@ -52,7 +52,7 @@ struct reconciler_state {
   random_source random;
   std::map<resource, revision> told;
   std::map<std::string, failure> trouble; // by key
-  std::map<std::string, cause_id> causes; // of keys that are due: the last message that made them
+  std::map<std::string, std::vector<cause_id>> causes; // by key: the last that made it due
   std::set<std::string> confirmed;        // keys whose creations may be trusted to count right
   std::vector<registration::question> open_questions;
   registration::more_reads more; // what it reads besides the registration's own
@@ -70,6 +70,17 @@ using pointer = kernel::self_ptr<reconciler_actor, reconciler_state>;
 using client::steady;
 
 void pump(pointer self);
+
+/// The last one alone will not do: that is often the echo of the controller's own write.
+void note_cause(std::vector<cause_id>& of_key) {
+  constexpr std::size_t most = 16;
+  auto now = kernel::trace::current_cause();
+  if (raw(now) == 0 || (!of_key.empty() && of_key.back() == now))
+    return;
+  if (of_key.size() == most)
+    of_key.erase(of_key.begin());
+  of_key.push_back(now);
+}
 void go_on(pointer self, const performance_ptr& p);
 
 /// Soft failures are answered by planning again; what is left is worth telling.
@@ -136,7 +147,7 @@ void finish(pointer self, const performance_ptr& p) {
   --s.performing;
   s.awaited.performed(p->key);
   if (p->failed)
-    s.causes.try_emplace(p->key, kernel::trace::current_cause());
+    note_cause(s.causes[p->key]);
   if (!p->failed) {
     s.trouble.erase(p->key);
     s.queue.done(p->key);
@@ -258,7 +269,7 @@ bool must_count(pointer self, const std::string& key, const actions& plan) {
     .then([self, key, which](const result<client::called>& answer) {
       auto& h = self->state;
       --h.performing;
-      h.causes.try_emplace(key, kernel::trace::current_cause());
+      note_cause(h.causes[key]);
       if (auto from = answer ? trusted_from(h.known, *which, answer->answer) : std::nullopt) {
         h.awaited.expect(key, which->of, *from, steady(self));
         h.confirmed.insert(key);
@@ -327,7 +338,7 @@ bool gathers_news(reconciler_state& s, const std::string& key, instant now) {
 void pump(pointer self) {
   auto& s = self->state;
   auto now = steady(self);
-  cause_id named{}; // last, as a cause of this message: many keys have the same
+  std::set<cause_id> named; // as causes of this message: many keys have the same
   while (s.known.complete() && s.performing < s.with.at_once && self->fence()) {
     if (steady(self) - now > turn) {
       if (!std::exchange(s.rests, true))
@@ -341,9 +352,10 @@ void pump(pointer self) {
       s.queue.park(*key);
       continue;
     }
-    if (auto why = s.causes.extract(*key); why && why.mapped() != named
-                                           && why.mapped() != kernel::trace::current_cause())
-      kernel::trace::also_caused_by(named = why.mapped());
+    if (auto all = s.causes.extract(*key))
+      for (auto why : all.mapped())
+        if (why != kernel::trace::current_cause() && named.insert(why).second)
+          kernel::trace::also_caused_by(why);
     auto trouble = s.trouble.find(*key);
     auto began = steady(self);
     auto plan = s.with.what.plan(
@@ -386,7 +398,7 @@ void learn(pointer self, const client::informed::news& news) {
   s.awaited.seen(*of, news.upto);
   for (const auto& key : concerned) {
     s.queue.add(key);
-    s.causes[key] = kernel::trace::current_cause();
+    note_cause(s.causes[key]);
   }
   s.queue.unpark();
   pump(self);

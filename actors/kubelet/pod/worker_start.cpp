@@ -145,11 +145,13 @@ void run(pointer self, const run_sandbox& what, step_done then) {
   ++self->state.sandboxes_made;
   look_for_images(self);
   self->state.layers.clear();
-  auto open = std::make_shared<int>(2); // the sandbox, and its files
+  auto sooner = std::make_shared<std::optional<cause_id>>(); // of the sandbox and its files
   auto outcome = std::make_shared<result<engine::made>>(engine::made{});
-  auto join = [open, outcome, ended] {
-    if (--*open == 0)
+  auto join = [sooner, outcome, ended] {
+    if (auto other = std::exchange(*sooner, kernel::trace::current_cause())) {
+      kernel::trace::also_caused_by(*other);
       ended(*outcome);
+    }
   };
   auto made = [outcome, join](const result<engine::made>& r) {
     *outcome = r;
