@@ -139,15 +139,27 @@ void writer::write(instant now, bool all) {
     unsaid_ += lost;
     if (builder_.rows() < block_rows)
       break;
-    if (auto done = files_->append(builder_.encode(0, unsaid_), now); !done)
-      return failed(done.error(), now);
-    unsaid_ = 0;
-    saved_ = 0;
-    saved_at_ = now; // under load the rest is in a block soon, and encoded once
-    builder_.clear();
+    if (!close_block(now))
+      return;
   }
-  if (all || now - saved_at_ >= save_every)
+  auto due = now - saved_at_ >= save_every;
+  if (due && builder_.rows() - saved_ >= busy_rows)
+    close_block(now);
+  else if (all || due)
     save(now);
+}
+
+bool writer::close_block(instant now) {
+  if (auto done = files_->append(builder_.encode(0, unsaid_), now); !done) {
+    failed(done.error(), now);
+    return false;
+  }
+  files_->trim(now);
+  unsaid_ = 0;
+  saved_ = 0;
+  saved_at_ = now;
+  builder_.clear();
+  return true;
 }
 
 void writer::save(instant now) {
@@ -162,12 +174,8 @@ void writer::save(instant now) {
 
 void writer::finish(instant now) {
   write(now, true);
-  if (!files_ || builder_.rows() == 0)
-    return;
-  if (files_->append(builder_.encode(0, unsaid_), now)) {
-    builder_.clear();
-    saved_ = 0;
-  }
+  if (files_ && builder_.rows() != 0)
+    close_block(now);
 }
 
 } // namespace troupe::traces

@@ -15,6 +15,8 @@
 namespace troupe::traces {
 
 inline constexpr std::size_t block_rows = 4096; // a full block's
+/// So many of one second are a block: by way of `recent` they would be encoded and written twice.
+inline constexpr std::size_t busy_rows = 512;
 
 /// Takes records off a ring in their order. Knows nothing of files.
 class gatherer {
@@ -67,6 +69,7 @@ public:
 private:
   bool ready(instant now);
   void failed(const failure& why, instant now);
+  bool close_block(instant now); // false: it failed
   void save(instant now);
 
   std::string dir_;

@@ -1,4 +1,5 @@
-// How long a search takes over three days of invented messages that fill `traceSize`.
+// How long a search takes over three days of invented messages that fill `traceSize`, in the
+// smallest blocks.
 //   bench_trace_search [MEBIBYTES]
 #include "actors/trace/builder.hpp"
 #include "actors/trace/files.hpp"
@@ -23,7 +24,7 @@ std::string block_at(instant now, std::uint64_t& id, random_source& chance) {
     return b.text(stem + std::to_string(from + chance.below(count)));
   };
   auto up_to = [&](std::uint64_t us) { return static_cast<std::int64_t>(chance.below(us)); };
-  for (auto at = now.time_since_epoch() / 1us; b.rows() < block_rows; at += up_to(300), ++id)
+  for (auto at = now.time_since_epoch() / 1us; b.rows() < busy_rows; at += up_to(300), ++id)
     b.add({.id = cause_id{id},
            .cause = cause_id{id - 1 - chance.below(8)},
            .enqueued = at,

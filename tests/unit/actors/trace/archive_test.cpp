@@ -1,6 +1,7 @@
 // The trace as one, from the ring to the files and back.
 #include "actors/kernel/trace/trace_ring.hpp"
 #include "actors/trace/archive.hpp"
+#include "actors/trace/writer.hpp"
 
 #include <doctest/doctest.h>
 
@@ -106,4 +107,24 @@ TEST_CASE("archive: of a timer that sets itself the last rounds are in the chain
   REQUIRE(found.events.size() == 10);
   CHECK(found.events.front().causes.empty());
   CHECK_FALSE(found.more);
+}
+
+TEST_CASE("writer: each second is on disk; a busy one as a block, with the quiet ones before it") {
+  place p;
+  recorder of{"m", 1, 128 * 4096};
+  writer to{of.inside(), p.path, p.files().with};
+  instant now = std::chrono::system_clock::now();
+  std::uint64_t said = 0;
+  struct second {
+    std::uint64_t messages = 0;
+    std::size_t blocks = 0; // after it
+  };
+  for (auto row : {second{10, 1}, {10, 2}, {600, 1}, {600, 2}, {10, 3}}) {
+    say(of, said + 1, said + row.messages);
+    said += row.messages;
+    to.write(now += 1s);
+    library there{p.path};
+    CHECK(there.blocks() == row.blocks);
+    CHECK(there.search({.limit = 2000}).events.size() == said);
+  }
 }
