@@ -230,7 +230,7 @@ TEST_CASE("kubelet: the sandbox's death restarts the pod, a container's death on
            && n.condition("p", "Ready") == "True";
   }));
   CHECK(n.container("p", 1)["restartCount"] == 1);
-  CHECK(n.told("SandboxChanged"));
+  CHECK(n.until([&] { return n.told("SandboxChanged"); }));
 }
 
 TEST_CASE("kubelet: probes decide on readiness and on restarts") {
