@@ -83,7 +83,7 @@ class Tenant:
         file = self.notes / self.name
         runs = file.read_text().split() if file.exists() else []
         expect(status["phase"] == "Failed" or "ended" in runs, f"{self.name} succeeded after {runs}")
-        expect(self.sort != "once" or runs.count("began") <= 1, f"{self.name} must not be restarted: {runs}")
+        expect(self.sort != "once" or runs.count("began") <= 1, f"{self.name} must not be restarted: {runs}, {statuses(pod)}")
 
 
 def statuses(pod: Tree) -> list[Tree]:

@@ -135,7 +135,8 @@ private:
           if (status != nullptr && status->state == container_state::exited
               && status->exit_code == 0)
             continue;
-          start(c, status);
+          if (!stop_unknown(c, status))
+            start(c, status);
         }
         return false;
       }
@@ -143,11 +144,20 @@ private:
     return true;
   }
 
+  /// One that the runtime has lost track of may have run, or still run. True: how it ends decides
+  /// whether another follows.
+  bool stop_unknown(const container& c, const container_status* status) {
+    if (status == nullptr || status->state != container_state::unknown)
+      return false;
+    out_.steps.emplace_back(kill_container{status->id, c.name, pod_.grace, "state unknown"});
+    return effective_restart(pod_, c) == restart_policy::never;
+  }
+
   void keep_running(const container& c) {
     const auto* status = here(c);
     if (status == nullptr || status->state != container_state::running) {
-      if (status != nullptr && status->state == container_state::unknown)
-        out_.steps.emplace_back(kill_container{status->id, c.name, pod_.grace, "state unknown"});
+      if (stop_unknown(c, status))
+        return;
       const auto* last = latest(seen_, c.name);
       if (may_start(pod_, c, last))
         start(c, status);

@@ -45,6 +45,7 @@ void clean(pointer self) {
     return release_disks(self, [self](step_end how) { finish(self, how); });
   const auto& node = *s.with->node;
   auto what = s.object ? remains_of(s.spec, node) : remains_of_orphan(s.uid, node);
+  what.logs = {node.log_root, s.uid}; // a kill may have left the link of a removed container
   auto machine = s.with->host;
   kernel::run(
     *self, *s.with->files, [machine, what] { return machine->clean(what); }, clean_deadline)

@@ -33,6 +33,17 @@ TEST_CASE("plan: a new pod gets a sandbox, then its containers, then nothing") {
   CHECK(of(p, picture().sandbox().running("a").running("b")) == plan{});
 }
 
+TEST_CASE("plan: a container in an unknown state is stopped, and under Never not run again") {
+  auto seen = picture().sandbox().running("a");
+  seen.state.containers[0].state = runtime::container_state::unknown;
+  kill_container stop{id("a"), "a", 30s, "state unknown"};
+  CHECK(of(one(), seen).steps == steps{stop, start_container{"a", 1}});
+  CHECK(of(one(R"(,"restartPolicy":"Never")"), seen).steps == steps{stop});
+  auto as_init = make_pod(R"("restartPolicy":"Never","initContainers":[{"name":"a","image":"x:1"}],
+                             "containers":[{"name":"b","image":"x:1"}])");
+  CHECK(of(as_init, seen).steps == steps{stop});
+}
+
 TEST_CASE("plan: a sandbox without an address is not used") {
   auto seen = picture().sandbox();
   seen.state.sandboxes[0].ips.clear();
