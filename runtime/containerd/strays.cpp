@@ -95,8 +95,10 @@ bool is_stray_shim(const options& with, const std::string& process,
 /// It is started through a FIFO, and that is gone.
 bool is_stray_init(const std::string& process, const std::vector<std::string>& command) {
   struct stat ours {};
-  if (!command.front().ends_with("runc") || command.back() != "init"
-      || stat(runc_state, &ours) != 0)
+  auto bundle = value_of(command, "--bundle"); // crun's child keeps the command of its parent
+  auto waits = (command.front().ends_with("runc") && command.back() == "init")
+               || (command.front().ends_with("crun") && !bundle.empty() && is_missing(bundle));
+  if (!waits || stat(runc_state, &ours) != 0)
     return false;
   auto files = process + "/fd/";
   return std::ranges::any_of(entries_of(files), [&](const std::string& number) {

@@ -72,7 +72,7 @@ private:
   void keep_alive() {
     const auto* sandbox = current(seen_);
     if (sandbox == nullptr || !usable(*sandbox)) {
-      renew_sandbox(sandbox);
+      renew_sandbox();
       return;
     }
     sandbox_ = sandbox;
@@ -104,7 +104,7 @@ private:
     return !out_.steps.empty();
   }
 
-  void renew_sandbox(const sandbox_status* old) {
+  void renew_sandbox() {
     if (anything_alive(
           seen_)) { // and then plan again: how they end decides whether there is a next
       out_.steps.emplace_back(kill_pod{pod_.grace, "its sandbox is gone"});
@@ -114,7 +114,10 @@ private:
       wake(known_.sandbox->retry);
       return;
     }
-    out_.steps.emplace_back(run_sandbox{old == nullptr ? 0 : old->attempt + 1});
+    std::uint32_t attempt = 0; // one that never started has no time, and seems the oldest
+    for (const auto& old : seen_.sandboxes)
+      attempt = std::max(attempt, old.attempt + 1);
+    out_.steps.emplace_back(run_sandbox{attempt});
   }
 
   /// True when the pod's own containers may run.

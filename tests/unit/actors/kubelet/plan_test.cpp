@@ -44,6 +44,10 @@ TEST_CASE("plan: a container in an unknown state is stopped, and under Never not
   CHECK(of(as_init, seen).steps == steps{stop});
 }
 
+TEST_CASE("plan: a new sandbox has a number that no other has, in whatever order they are") {
+  CHECK(of(one(), picture().sandbox(1, false).sandbox(0, false)).steps == steps{run_sandbox{2}});
+}
+
 TEST_CASE("plan: a sandbox without an address is not used") {
   auto seen = picture().sandbox();
   seen.state.sandboxes[0].ips.clear();

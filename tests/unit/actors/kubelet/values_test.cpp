@@ -112,7 +112,8 @@ TEST_CASE("status: a container that got lost has ended only if there is no next 
   auto seen = picture().sandbox().running("a");
   seen.state.containers[0].state = runtime::container_state::unknown;
   auto p = one(R"(,"restartPolicy":"Never")");
-  CHECK(status(p, seen)["containerStatuses"][0]["state"].contains("waiting"));
+  CHECK(status(one(), seen)["containerStatuses"][0]["state"].contains("waiting"));
+  CHECK(status(p, seen)["containerStatuses"][0]["state"].contains("terminated"));
   memory known;
   known.ended = waiting{"Evicted", {}};
   CHECK(status(p, seen, known)["containerStatuses"][0]["state"]["terminated"]["reason"]
