@@ -287,14 +287,15 @@ TEST_CASE("kubelet on containerd: an ended container keeps its log and has its l
   CHECK(log->code == 200);
   // Some of it may have been put aside while it was written, or be on its way back. Its end
   // may never have been written: docs/compatibility.md.
-  auto is_kept = [] {
+  auto all_of = [](const std::string& pod) {
     std::string whole;
     for (const auto& one : std::filesystem::directory_iterator(
-           test_node::directory() + "/logs/pods/default_scribe_uid-scribe/a"))
+           test_node::directory() + "/logs/pods/default_" + pod + "_uid-" + pod + "/a"))
       whole.append(std::istreambuf_iterator<char>(std::ifstream(one.path()).rdbuf()), {});
-    return whole.size() > 64U << 10;
+    return whole;
   };
-  CHECK(m.until(is_kept));
+  CHECK(m.until([&] { return all_of("scribe").size() > 64U << 10; }));
+  CHECK(m.until([&] { return all_of("chatter").find(" line 8999 ") != std::string::npos; }));
   auto link = std::filesystem::directory_iterator(test_node::directory() + "/logs/containers");
   CHECK(std::any_of(begin(link), end(link), [](const auto& one) {
     return one.path().filename().string().starts_with("scribe_default_a-") && exists(one.path());
