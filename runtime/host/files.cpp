@@ -15,8 +15,8 @@ descriptor::~descriptor() {
 }
 
 result<void> write_new_file(const file_to_write& what) {
-  descriptor file(
-    open(what.path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600));
+  auto make = what.fills ? 0 : O_CREAT | O_EXCL;
+  descriptor file(open(what.path.c_str(), O_WRONLY | make | O_CLOEXEC | O_NOFOLLOW, 0600));
   if (!file)
     return system_failure("make " + what.path, errno);
   auto content = what.after.empty() ? what.content : text_of(what.after) + what.content;
@@ -36,6 +36,8 @@ result<void> write_new_file(const file_to_write& what) {
 }
 
 result<void> write_file(const file_to_write& what) {
+  if (what.fills)
+    return write_new_file(what);
   auto next = what;
   next.path += ".new";
   unlink(next.path.c_str()); // of a kubelet that died over it

@@ -23,6 +23,7 @@ struct file_to_write {
   std::uint32_t mode = 0644;
   std::int64_t owner = 0;
   std::string after; // a file of the node whose text comes first; empty: none
+  bool fills = false; // an empty one that is there, and may be mounted already
   bool operator==(const file_to_write&) const = default;
 };
 struct directory_to_make {

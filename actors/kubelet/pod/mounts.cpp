@@ -1,5 +1,6 @@
 // What a container sees of its pod's volumes, and where.
 #include "actors/kubelet/pod/make.hpp"
+#include "actors/kubelet/pod/volumes.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -79,9 +80,8 @@ result<std::vector<runtime::mount>> mounts_of(const container_inputs& in) {
                    .host_path = message_file(in.p, in.c.name, in.attempt, in.node),
                    .relabel = true});
   if (!own_hosts && has_own_hosts(in.p))
-    out.push_back({.container_path = "/etc/hosts",
-                   .host_path = pod_directory(in.p, in.node) + "/etc-hosts",
-                   .relabel = true});
+    out.push_back(
+      {.container_path = "/etc/hosts", .host_path = hosts_file(in.p, in.node), .relabel = true});
   return out;
 }
 

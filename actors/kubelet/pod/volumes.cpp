@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <utility>
 
 namespace troupe::kubelet {
 
@@ -190,8 +191,19 @@ void leave_out(runtime::preparation& wanted, const runtime::preparation& made) {
   drop(wanted.directories, made.directories);
   drop(wanted.contents, made.contents);
   drop(wanted.files, made.files);
-  if (wanted.groups == made.groups) // all or none: one may be the sum of others
-    wanted.groups.clear();
+}
+
+runtime::preparation put_off(runtime::preparation& wanted, const runtime::preparation& made) {
+  runtime::preparation out{.groups = std::exchange(wanted.groups, {})};
+  for (auto& file : std::exchange(wanted.files, {})) {
+    file.fills = std::ranges::count(made.files, runtime::file_to_write{file.path}) != 0;
+    (file.fills ? out : wanted).files.push_back(std::move(file));
+  }
+  return out;
+}
+
+std::string hosts_file(const pod& p, const node_facts& node) {
+  return pod_directory(p, node) + "/etc-hosts";
 }
 
 result<runtime::preparation> preparation_of(const pod& p, const node_facts& node,
@@ -217,7 +229,7 @@ result<runtime::preparation> preparation_of(const pod& p, const node_facts& node
   }
   OR_RETURN(out.contents, contents_of(p, node, known, addresses, tokens));
   if (has_own_hosts(p))
-    out.files.push_back({.path = pod_directory(p, node) + "/etc-hosts",
+    out.files.push_back({.path = hosts_file(p, node),
                          .content = hosts_text(p, node, addresses),
                          .after = p.host_network ? "/etc/hosts" : ""});
   out.groups = limits_of(p, node);

@@ -21,6 +21,13 @@ std::vector<runtime::directory_to_make> directories_of(const pod& p, const node_
 /// Takes away what has just been made as it is wanted.
 void leave_out(runtime::preparation& wanted, const runtime::preparation& made);
 
+/// Takes away, and returns, what a container needs to start but not to be created: the limits of
+/// the pod's groups, and the text of files that have been made empty.
+runtime::preparation put_off(runtime::preparation& wanted, const runtime::preparation& made);
+
+/// Where the node keeps the pod's /etc/hosts.
+std::string hosts_file(const pod& p, const node_facts& node);
+
 /// Only what follows ConfigMaps, Secrets, tokens and the pod's own fields.
 result<std::vector<runtime::content_to_show>> contents_of(const pod& p, const node_facts& node,
                                                           const references& known,

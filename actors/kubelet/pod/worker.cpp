@@ -169,10 +169,6 @@ void plan_and_act(pointer self) {
 }
 
 void looked(pointer self) {
-  if (self->state.limiting) {
-    self->state.after_limits = unless_outdated(self, [self] { looked(self); });
-    return;
-  }
   find_room(self, [self](step_end how) {
     if (how == step_end::done)
       plan_and_act(self);
@@ -302,8 +298,10 @@ void learn(pointer self, const pod_is& m) {
   if (s.object && s.object->meta.version == m.of->meta.version)
     return sync(self);
   auto first = !s.object;
-  if (first)
+  if (first) {
+    kernel::trace::also_caused_by(m.of->cause); // it may come from a list, or have waited for room
     take_start_time(self, *m.of);
+  }
   auto was_deleted = s.spec.meta.deleted.has_value();
   auto old_grace = s.spec.meta.grace;
   auto echo = !first && m.of->meta.version == s.told_at && !m.of->meta.deleted

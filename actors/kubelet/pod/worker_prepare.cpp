@@ -76,6 +76,8 @@ runtime::preparation plan_early(const state& s) {
   const auto& first = s.spec.init.empty() ? s.spec.containers : s.spec.init;
   if (s.seen.containers.empty() && !first.empty())
     add_message_file(s, first.front().name, 0, out);
+  if (has_own_hosts(s.spec)) // empty: its text needs the sandbox's address
+    out.files.push_back({hosts_file(s.spec, node)});
   return out;
 }
 
@@ -141,35 +143,24 @@ void add_devices(pointer self, container_setup setup, std::function<void(contain
 
 } // namespace
 
-void prepare_early(pointer self, const std::function<void()>& then) {
-  auto write = [self, then] {
-    const auto& s = self->state;
-    auto what = plan_early(s);
-    kernel::run(
-      *self, *s.with->files, [machine = s.with->host, what] { return machine->prepare(what); },
-      prepare_deadline)
-      .then([self, what, then](const result<void>& r) {
-        self->state.ahead = r ? what : runtime::preparation{};
-        then();
-      });
-  };
-  fetch_references(self, [self, write](const result<void>&) { fetch_tokens(self, write); });
+void prepare_files(pointer self, runtime::preparation what,
+                   const std::function<void(const result<void>&)>& then) {
+  if (what == runtime::preparation{})
+    return then({});
+  const auto& with = *self->state.with;
+  auto job = [machine = with.host, what = std::move(what)] { return machine->prepare(what); };
+  kernel::run(*self, *with.files, std::move(job), prepare_deadline).then(then);
 }
 
-void limit_groups(pointer self) {
-  auto& s = self->state;
-  runtime::preparation what{.groups = limits_of(s.spec, *s.with->node)};
-  s.limiting = true;
-  kernel::run(
-    *self, *s.with->files, [machine = s.with->host, what] { return machine->prepare(what); },
-    prepare_deadline)
-    .then([self, groups = what.groups](const result<void>& r) {
-      self->state.limiting = false;
-      if (r)
-        self->state.ahead.groups = groups;
-      if (auto then = std::exchange(self->state.after_limits, nullptr))
-        then();
+void prepare_early(pointer self, const std::function<void()>& then) {
+  auto write = [self, then] {
+    auto what = plan_early(self->state);
+    prepare_files(self, what, [self, what, then](const result<void>& r) {
+      self->state.ahead = r ? what : runtime::preparation{};
+      then();
     });
+  };
+  fetch_references(self, [self, write](const result<void>&) { fetch_tokens(self, write); });
 }
 
 void prepare_sandbox(pointer self, std::uint32_t attempt,
@@ -197,18 +188,18 @@ void prepare_container(pointer self, container_to_make made,
   if (next.setup.problem)
     return then(std::move(next.setup));
   auto print = print_of(next.files.contents);
-  leave_out(next.files, std::exchange(s.ahead, {}));
-  kernel::run(
-    *self, *s.with->files,
-    [machine = s.with->host, files = std::move(next.files)] { return machine->prepare(files); },
-    prepare_deadline)
-    .then(unless_outdated(self, [self, print, setup = std::move(next.setup),
-                                 then = std::move(then)](const result<void>& r) mutable {
-      if (!r)
-        return then(problem("ContainerCreating", r.error()));
-      self->state.shown = print;
-      add_devices(self, std::move(setup), std::move(then));
-    }));
+  if (auto ahead = std::exchange(s.ahead, {}); ahead != runtime::preparation{}) {
+    leave_out(next.files, ahead);
+    next.setup.meanwhile = put_off(next.files, ahead);
+  }
+  auto go_on = [self, print, setup = std::move(next.setup),
+                then = std::move(then)](const result<void>& r) mutable {
+    if (!r)
+      return then(problem("ContainerCreating", r.error()));
+    self->state.shown = print;
+    add_devices(self, std::move(setup), std::move(then));
+  };
+  prepare_files(self, std::move(next.files), unless_outdated(self, std::move(go_on)));
 }
 
 void fetch_references(pointer self, std::function<void(result<void>)> then) {
@@ -254,13 +245,10 @@ void show_again(pointer self) {
   runtime::preparation what;
   what.contents = std::move(*now);
   s.ahead = {};
-  kernel::run(
-    *self, *s.with->files, [machine = s.with->host, what] { return machine->prepare(what); },
-    prepare_deadline)
-    .then([self, print = print_of(what.contents)](const result<void>& r) {
-      if (r) // else the next round tries again
-        self->state.shown = print;
-    });
+  prepare_files(self, what, [self, print = print_of(what.contents)](const result<void>& r) {
+    if (r) // else the next round tries again
+      self->state.shown = print;
+  });
 }
 
 } // namespace

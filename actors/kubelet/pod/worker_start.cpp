@@ -15,6 +15,8 @@ struct attempt {
   container c;
   std::uint32_t number = 0;
   runtime::image image;
+  result<engine::made> made = engine::made{};
+  result<void> files; // those that are made meanwhile
   std::string id;
   step_done then;
 };
@@ -73,25 +75,55 @@ void link_log(pointer self, const attempt_ptr& a, const std::string& log) {
   kernel::run(*self, *with.files, job, file_deadline).then([](const result<void>&) {});
 }
 
+/// `then` when what is returned has been called twice, caused by both.
+std::function<void()> when_both(std::function<void()> then) {
+  return [sooner = std::make_shared<std::optional<cause_id>>(), then = std::move(then)] {
+    if (auto other = std::exchange(*sooner, kernel::trace::current_cause())) {
+      kernel::trace::also_caused_by(*other);
+      then();
+    }
+  };
+}
+
+/// It must not start, nor count as a run. The next attempt makes its files first.
+void take_back(pointer self, const attempt_ptr& a) {
+  self->ask(self->state.with->engine, engine::remove_container{a->id}, runtime_deadline)
+    .then(unless_outdated(self, [self, a](const result<kernel::done>&) {
+      failed(self, a, {"ContainerCreating", a->files.error().message});
+    }));
+}
+
+void created(pointer self, const attempt_ptr& a, const std::string& log) {
+  self->state.starting = a->made && a->files && !self->state.interrupt;
+  if (!a->made)
+    return failed(self, a, {"CreateContainerError", a->made.error().message});
+  if (self->state.interrupt)
+    return a->then(step_end::look);
+  a->id = a->made->id;
+  if (!a->files)
+    return take_back(self, a);
+  begin(self, a);
+  link_log(self, a, log);
+  note(self, false, "Created", "Created container: " + a->c.name, a->c.name);
+}
+
 void create(pointer self, const attempt_ptr& a, container_setup made) {
   auto log = made.sandbox.log_directory + "/" + made.config.log_path;
+  auto join = when_both(unless_outdated(self, [self, a, log] { created(self, a, log); }));
   self->state.starting = true;
   self
     ->ask(self->state.with->engine,
           engine::create_container{std::move(made.sandbox_id), std::move(made.config),
                                    std::move(made.sandbox)},
           runtime_deadline)
-    .then(unless_outdated(self, [self, a, log](result<engine::made> r) {
-      self->state.starting = r.has_value() && !self->state.interrupt;
-      if (!r)
-        return failed(self, a, {"CreateContainerError", r.error().message});
-      if (self->state.interrupt)
-        return a->then(step_end::look);
-      a->id = std::move(r->id);
-      begin(self, a);
-      link_log(self, a, log);
-      note(self, false, "Created", "Created container: " + a->c.name, a->c.name);
-    }));
+    .then([a, join](result<engine::made> r) {
+      a->made = std::move(r);
+      join();
+    });
+  prepare_files(self, std::move(made.meanwhile), [a, join](const result<void>& r) {
+    a->files = r;
+    join();
+  });
 }
 
 void prepare(pointer self, const attempt_ptr& a) {
@@ -139,20 +171,12 @@ void run(pointer self, const run_sandbox& what, step_done then) {
       note_sandbox_failure(self->state.known, {"FailedCreatePodSandBox", text}, self->now());
     }
     then(step_end::look);
-    if (r)
-      limit_groups(self);
   };
   ++self->state.sandboxes_made;
   look_for_images(self);
   self->state.layers.clear();
-  auto sooner = std::make_shared<std::optional<cause_id>>(); // of the sandbox and its files
   auto outcome = std::make_shared<result<engine::made>>(engine::made{});
-  auto join = [sooner, outcome, ended] {
-    if (auto other = std::exchange(*sooner, kernel::trace::current_cause())) {
-      kernel::trace::also_caused_by(*other);
-      ended(*outcome);
-    }
-  };
+  auto join = when_both([outcome, ended] { ended(*outcome); }); // the sandbox and its files
   auto made = [outcome, join](const result<engine::made>& r) {
     *outcome = r;
     join();

@@ -48,8 +48,6 @@ struct state {
   held_tokens tokens;
   disk_state mounts;
   runtime::preparation ahead; // made for the first container while the runtime was at work
-  bool limiting = false;      // the pod's groups are getting their limits: nothing is planned
-  std::function<void()> after_limits;
   std::size_t shown = 0; // a print of what its volumes show
   std::string handler;   // of its RuntimeClass
   runtime::pod_state seen;
@@ -77,6 +75,7 @@ struct state {
   std::optional<plan> untold; // the last one while it was hushed
   std::string under_way; // being told
   std::string to_tell;   // sent once the one under way is answered
+  cause_id to_tell_of{}; // the message that found it out
   std::function<void()> after_told;
   std::set<std::string> noted; // events that are told once: reason and container
 };
@@ -149,8 +148,9 @@ void add_last_words(state& s);
 /// worker_prepare.cpp
 /// What can be written while the sandbox is being made. What fails is found with a container.
 void prepare_early(pointer self, const std::function<void()>& then);
-/// Likewise while the new sandbox is looked at: the runtime has made the groups by then.
-void limit_groups(pointer self);
+/// Has the machine make it; `then` at once where there is nothing to make.
+void prepare_files(pointer self, runtime::preparation what,
+                   const std::function<void(const result<void>&)>& then);
 void prepare_sandbox(pointer self, std::uint32_t attempt,
                      std::function<void(result<runtime::sandbox_config>)> then);
 struct container_to_make {
@@ -164,6 +164,7 @@ struct container_setup {
   std::string sandbox_id;
   runtime::container_config config;
   runtime::sandbox_config sandbox;
+  runtime::preparation meanwhile; // to be made before it starts
 };
 /// Makes what the container mounts. There must be a sandbox.
 void prepare_container(pointer self, container_to_make made,

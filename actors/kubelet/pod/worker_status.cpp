@@ -110,7 +110,7 @@ bool contradicted(const state& s, const json& ours) {
                          });
 }
 
-void send(pointer self);
+void send(pointer self, json status);
 
 void told(pointer self, const std::string& text, const result<client::called>& r) {
   auto& s = self->state;
@@ -122,10 +122,13 @@ void told(pointer self, const std::string& text, const result<client::called>& r
   } else if (why->reason == reason::not_found || why->reason == reason::conflict) {
     s.to_tell.clear(); // it is gone, or another one: the watch will say
   } else if (s.to_tell.empty()) {
+    kernel::trace::also_caused_by(s.to_tell_of);
     self->after(1s, look_again{});
   }
-  if (!s.to_tell.empty())
-    return send(self);
+  if (!s.to_tell.empty()) {
+    kernel::trace::also_caused_by(s.to_tell_of);
+    return send(self, parsed(s.to_tell));
+  }
   if (s.after_told)
     std::exchange(s.after_told, nullptr)();
 }
@@ -148,20 +151,21 @@ void make_patch(json& status) {
         condition[why] = nullptr; // of when it did not hold
 }
 
-void send(pointer self) {
+/// `status` is `to_tell` as a tree.
+void send(pointer self, json status) {
   auto& s = self->state;
   s.telling = true;
   auto text = s.under_way = std::exchange(s.to_tell, {});
-  auto status = parsed(text);
   make_patch(status);
   for (auto type : passing_conditions) // to delete what is not there does no harm
     if ((s.told.find(type) != std::string::npos || s.object->body->find(type) != std::string::npos)
         && !has_condition(status, type))
       status["conditions"].push_back({{"type", type}, {"$patch", "delete"}});
-  json body = {{"metadata", {{"uid", s.uid}}}, {"status", std::move(status)}};
+  std::string body;
+  api::append_tree(body, {{"metadata", {{"uid", s.uid}}}, {"status", std::move(status)}});
   auto request =
     patch_request(node_user(s.with->node->name), {"", "pods", s.spec.meta.ns, s.spec.meta.name},
-                  "status", body.dump());
+                  "status", std::move(body));
   request.patch = api::patch_type::strategic;
   self->ask(s.with->api, client::call{std::move(request)}, client::call_deadline)
     .then([self, text](const result<client::called>& r) { told(self, text, r); });
@@ -184,8 +188,9 @@ void tell_status(pointer self, const plan& next) {
   if (text == last_words(s) && !contradicted(s, status))
     return;
   s.to_tell = std::move(text);
+  s.to_tell_of = kernel::trace::current_cause();
   if (!s.telling)
-    send(self);
+    send(self, std::move(status));
 }
 
 void hush(pointer self) {

@@ -2,6 +2,7 @@
 #include "actors/kubelet/pod/env_file.hpp"
 #include "actors/kubelet/pod/volumes.hpp"
 #include "tests/unit/actors/kubelet/pods.hpp"
+#include "tests/unit/actors/kubelet/whole_node.hpp"
 
 #include <doctest/doctest.h>
 
@@ -38,17 +39,41 @@ TEST_CASE("a file of variables: the value of A, or what is wrong") {
 TEST_CASE("what was made ahead is left out, unless it is wanted otherwise by now") {
   const runtime::preparation made{.directories = {{"/a"}},
                                   .contents = {{"/same", {{"k", "v"}}}, {"/ip", {{"k", ""}}}},
-                                  .files = {{"/f"}},
-                                  .groups = {{"/all"}, {"/all/pod"}}};
+                                  .files = {{"/f"}}};
   auto wanted = made;
   leave_out(wanted, made);
   CHECK(wanted == runtime::preparation{});
   wanted = made;
   wanted.contents[1].files[0].content = "10.0.0.1";
-  wanted.groups[1].cpu_shares = 2;
+  wanted.groups = {{"/all/pod"}};
   const runtime::preparation left{.contents = {wanted.contents[1]}, .groups = wanted.groups};
   leave_out(wanted, made);
   CHECK(wanted == left);
+}
+
+TEST_CASE("limits and the text of a file that is there, empty, can wait for the container") {
+  const runtime::preparation made{.files = {{"/empty"}, {"/full", "longer"}}};
+  const runtime::preparation first{.directories = {{"/a"}},
+                                   .files = {{"/full", "x"}, {"/new", "y"}}};
+  auto wanted = first;
+  wanted.files.push_back({"/empty", "z"});
+  wanted.groups = {{"/all/pod"}};
+  const runtime::preparation later{.files = {{.path = "/empty", .content = "z", .fills = true}},
+                                   .groups = wanted.groups};
+  CHECK(put_off(wanted, made) == later);
+  CHECK(wanted == first);
+}
+
+TEST_CASE("no container starts without its pod's limits, and the attempt is not counted") {
+  node n;
+  n.machine->limiting = failure{reason::internal, "write memory.max: busy"};
+  n.create("p", R"("restartPolicy":"Never",)" + plain);
+  REQUIRE(n.until([&] { return n.told("FailedMount"); }));
+  CHECK(n.inventory().containers.empty());
+  CHECK_FALSE(n.until([&] { return n.told("Started"); }));
+  n.machine->limiting = {};
+  REQUIRE(n.until([&] { return n.phase("p") == "Running"; }, 10min));
+  CHECK(n.container("p")["restartCount"] == 0);
 }
 
 } // namespace

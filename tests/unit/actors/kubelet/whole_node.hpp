@@ -38,8 +38,9 @@ struct showing_host : runtime::host {
     for (const auto& c : what.contents)
       for (const auto& f : c.files)
         shown[c.path + "/" + f.path] = f.content;
-    return {};
+    return what.groups.empty() ? result<void>() : limiting;
   }
+  result<void> limiting; // what comes of giving limits to groups
   result<void> clean(const runtime::remains&) override { return {}; }
   result<runtime::machine_facts> facts() override { return facts_of; }
   std::string words; // of every container that has ended
