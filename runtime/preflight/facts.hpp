@@ -47,6 +47,7 @@ struct disk_facts {
 struct facts {
   bool root = false;
   std::vector<std::string> missing_programs;
+  std::string containerd;      // what `containerd --version` prints; empty: not asked
   bool runtime_socket = false; // a socket is at that path
   std::string swaps;           // the text of /proc/swaps
   std::string selinux;         // that of /sys/fs/selinux/enforce; empty: there is none

@@ -67,6 +67,23 @@ findings check_runtime(const needs& wanted, const facts& seen) {
          "apt-get install containerd " + wanted.oci_runtime + " containernetworking-plugins")};
 }
 
+/// These versions close a container's pipes at its exit, read or not (containerd's change 8643).
+findings check_logs(const needs&, const facts& seen) {
+  const auto said = words_of(seen.containerd);
+  if (said.size() < 3)
+    return {};
+  std::istringstream in{said[2].substr(said[2].starts_with('v') ? 1 : 0)};
+  int first = 0;
+  int line = 0;
+  int patch = 0;
+  char dot = 0;
+  in >> first >> dot >> line >> dot >> patch;
+  if (in && first == 1 && ((line == 6 && patch < 22) || (line == 7 && patch < 3)))
+    return {warn("containerd " + said[2] + " may drop the last lines of a container that exits",
+                 "install containerd 1.6.22, 1.7.3 or later")};
+  return {};
+}
+
 findings check_swap(const needs& wanted, const facts& seen) {
   return {judge_swap(seen.swaps, wanted.fail_swap_on)};
 }
@@ -228,6 +245,7 @@ struct check_row {
 constexpr check_row checks[] = {
   {"user", &needs::containers, check_user},
   {"runtime", &needs::containers, check_runtime},
+  {"logs", &needs::containers, check_logs},
   {"swap", &needs::containers, check_swap},
   {"selinux", &needs::containers, check_selinux},
   {"cgroups", &needs::containers, check_cgroups},

@@ -166,10 +166,12 @@ facts survey(const needs& wanted) {
   out.root = geteuid() == 0;
   if (wanted.containers) {
     std::error_code ignored;
-    if (wanted.runtime_socket.empty())
+    if (wanted.runtime_socket.empty()) {
       out.missing_programs = missing_programs(wanted);
-    else
+      out.containerd = output_of({"containerd", "--version"}).value_or("");
+    } else {
       out.runtime_socket = fs::is_socket(wanted.runtime_socket, ignored);
+    }
     out.swaps = survey_swaps();
     out.selinux = text_of("/sys/fs/selinux/enforce");
     survey_cgroups(out);
