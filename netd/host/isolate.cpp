@@ -11,6 +11,7 @@
 #include <linux/sched.h>
 #include <sched.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <thread>
@@ -26,6 +27,7 @@ struct prepared {
   int go_read = -1;
   int go_write = -1;
   int log = -1;
+  bool goes_first = false;
 
   ~prepared() {
     for (int fd : {go_read, go_write, log})
@@ -33,6 +35,16 @@ struct prepared {
         close(fd);
   }
 };
+
+/// Niceness counts among the threads of one group; where the kernel makes a group of each session,
+/// that group's counts. Where it is not allowed, the process runs as any other.
+void go_first() {
+  if (getpriority(PRIO_PROCESS, 0) != 0 || setpriority(PRIO_PROCESS, 0, -10) != 0)
+    return;
+  const int group = open("/proc/self/autogroup", O_WRONLY | O_CLOEXEC);
+  if (group >= 0)
+    (void)!write(group, "-10", 3);
+}
 
 [[noreturn]] void run_child(const prepared& p) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -48,6 +60,8 @@ struct prepared {
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);
   setsid();
+  if (p.goes_first)
+    go_first();
   execve(p.arguments[0], p.arguments.data(), p.environment.data());
   _exit(127);
 }
@@ -80,6 +94,7 @@ result<void> configure_within(const child& c, const isolation& apart) {
 
 result<child> start(const launch& what) {
   prepared p;
+  p.goes_first = what.goes_first;
   for (const auto& word : what.command)
     p.arguments.push_back(const_cast<char*>(word.c_str()));
   p.arguments.push_back(nullptr);

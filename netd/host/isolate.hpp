@@ -26,6 +26,8 @@ struct launch {
   std::vector<std::string> environment; // NAME=VALUE, added to this process's own
   std::string log;                      // where its output is appended; empty: inherited
   isolation apart;
+  bool goes_first =
+    false; // for the cores, unless this process was given a niceness (docs/adr/0030)
 };
 
 struct child {

@@ -10,6 +10,7 @@
 #include <poll.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -24,6 +25,8 @@ namespace {
   if (getppid() != parent)
     _exit(127);
   setsid();
+  if (getpriority(PRIO_PROCESS, 0) < 0) // containers would inherit what is meant for the node
+    setpriority(PRIO_PROCESS, 0, 0);
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);

@@ -100,8 +100,13 @@ void process_supervisor::perform(const supervision::order& o) {
 
 void process_supervisor::start(std::size_t i) {
   const auto& plan = layout_.processes[i];
-  auto started =
-    host::start({.command = plan.command, .environment = {}, .log = plan.log, .apart = plan.apart});
+  auto beside_containers =
+    std::ranges::any_of(layout_.processes, [](const auto& p) { return !p.cgroup.empty(); });
+  auto started = host::start({.command = plan.command,
+                              .environment = {},
+                              .log = plan.log,
+                              .apart = plan.apart,
+                              .goes_first = beside_containers});
   if (!started) {
     say("cannot start " + plan.name + ": " + started.error().message);
     return decide({.what = supervision::event::kind::died,
