@@ -26,6 +26,14 @@ void copy_member(json& to, const json& from, const char* key) {
     to.erase(key);
 }
 
+json all_but(const json& tree, std::string_view left_out) {
+  auto out = json::object();
+  for (auto at = tree.begin(); at != tree.end(); ++at)
+    if (at.key() != left_out)
+      out.emplace(at.key(), *at);
+  return out;
+}
+
 /// resources and resizePolicy of the containers that both have.
 void copy_resources(json& to, const json& from, const char* list) {
   if (!to.contains(list) || !from.contains(list))
@@ -53,9 +61,10 @@ void confine(const context& c, json& tree, const json& old) {
     return;
   }
   auto wanted = std::move(tree);
-  tree = old;
   if (name == "status") {
-    copy_member(tree, wanted, "status");
+    tree = all_but(old, "status");
+    if (auto status = wanted.find("status"); status != wanted.end())
+      tree["status"] = std::move(*status);
     if (c.of.group == "apps" || c.of.group == "batch" || c.of.qualified() == "services")
       copy_member(tree["metadata"], wanted["metadata"], "annotations");
     if (c.of.group.empty() && (c.of.plural == "nodes" || c.of.plural == "pods"))
@@ -63,6 +72,7 @@ void confine(const context& c, json& tree, const json& old) {
         copy_member(tree["metadata"], wanted["metadata"], key);
     return;
   }
+  tree = old;
   auto spec = wanted.find("spec");
   if (spec == wanted.end())
     return;
@@ -118,6 +128,12 @@ bool mentions_owners(const context& c, const json& document) {
     return true; // a pointer may lead anywhere
   return document.is_object() && document.contains("metadata") && document["metadata"].is_object()
          && document["metadata"].contains("managedFields");
+}
+
+/// Whether a patch neither reads nor changes the spec, which `confine` takes from the old object.
+bool passes_spec_by(const context& c, const json& document) {
+  return c.built_in() && c.sub && c.sub->name == "status" && !is_signing_request(c.of)
+         && document.is_object() && !document.contains("spec");
 }
 
 /// Whether the new bytes differ from the old in the times of their managedFields at most.
@@ -266,7 +282,7 @@ result<step> patch_object(context& c) {
     return apply_object(c);
   OR_RETURN(auto document, parse_body(c, nullptr));
   OR_RETURN(auto old, fetch(c, c.request.ns, c.request.name));
-  auto current = old.tree;
+  auto current = passes_spec_by(c, document) ? all_but(old.tree, "spec") : old.tree;
   current["metadata"]["resourceVersion"] = to_string(old.version());
   if (!old.owners.empty() && mentions_owners(c, document))
     current["metadata"]["managedFields"] = read_tree(old.owners);
