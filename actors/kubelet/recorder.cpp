@@ -17,7 +17,7 @@ using json = nlohmann::json;
 
 /// Normal events wait so long: the status that follows one is written first, and those of a start
 /// share a write to the disk.
-constexpr auto gathering = 20ms;
+constexpr auto gathering = 100ms;
 
 struct gathered {
   using local_only = void;

@@ -173,7 +173,6 @@ void run(pointer self, const run_sandbox& what, step_done then) {
     then(step_end::look);
   };
   ++self->state.sandboxes_made;
-  look_for_images(self);
   self->state.layers.clear();
   auto outcome = std::make_shared<result<engine::made>>(engine::made{});
   auto join = when_both([outcome, ended] { ended(*outcome); }); // the sandbox and its files
@@ -181,13 +180,14 @@ void run(pointer self, const run_sandbox& what, step_done then) {
     *outcome = r;
     join();
   };
-  prepare_early(self, join);
   prepare_sandbox(self, what.attempt, [self, made](result<runtime::sandbox_config> config) mutable {
     if (!config)
       return made(std::move(config).error());
     self->ask(self->state.with->engine, engine::run_sandbox{std::move(*config)}, runtime_deadline)
       .then(made);
   });
+  look_for_images(self);
+  prepare_early(self, join);
 }
 
 void start(pointer self, const start_container& what, step_done then) {

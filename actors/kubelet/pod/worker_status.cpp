@@ -17,7 +17,7 @@ namespace {
 using json = nlohmann::json;
 
 constexpr auto message_deadline = 30s;
-constexpr auto quick_start = 50ms;
+constexpr auto quick_start = 500ms; // containerd takes 200 for a pod whose image is there
 
 constexpr const char* optional_fields[] = {"reason",
                                            "message",
