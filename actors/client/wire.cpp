@@ -3,9 +3,15 @@
 namespace troupe::client {
 namespace {
 
-std::string object_of(const api::request& r) {
-  return r.resource + '/' + (r.ns.empty() ? "" : r.ns + '/') + r.name;
+std::string object_of(std::string_view kind, std::string_view ns, std::string_view name) {
+  std::string out(kind.size() + 1 + (ns.empty() ? 0 : ns.size() + 1) + name.size(), '/');
+  kind.copy(out.data(), kind.size());
+  ns.copy(out.data() + kind.size() + 1, ns.size());
+  name.copy(out.data() + out.size() - name.size(), name.size());
+  return out;
 }
+
+std::string object_of(const api::request& r) { return object_of(r.resource, r.ns, r.name); }
 
 } // namespace
 
@@ -27,7 +33,7 @@ std::string traced_object(const events& m) {
   if (m.list.empty() || !m.list.front().of)
     return {};
   const auto& o = *m.list.front().of;
-  return o.kind + '/' + (o.meta.ns.empty() ? "" : o.meta.ns + '/') + o.meta.name;
+  return object_of(o.kind, o.meta.ns, o.meta.name);
 }
 
 } // namespace troupe::client

@@ -93,8 +93,8 @@ public:
     if (!keep)
       return;
     auto& ring = *self_.inside_->ring;
-    for (auto cause : frame_.also) // first: who sees the message has all of it
-      ring.write({.id = record_.id, .cause = cause, .what = trace::record::kind::also});
+    if (!frame_.also.empty()) // first: who sees the message has all of it
+      ring.write_causes(record_.id, frame_.also);
     if (!frame_.asker.empty())
       ring.write_text(record_.id, frame_.asker);
     ring.write(record_);

@@ -15,33 +15,26 @@ namespace {
 constexpr int level = 1; // the fastest that still finds what columns repeat
 constexpr std::size_t first_slots = 4096;
 
+/// The most that a message takes of one column: a cause is a byte for its kind and a number.
+constexpr std::size_t widest_field = 11;
+
 /// Writes numbers where there is room for them already: one check for a whole column.
 class column {
 public:
-  column(std::string& to, std::size_t numbers) : to_(to), begin_(to.size()) {
-    to.resize(begin_ + numbers * 10);
-    at_ = reinterpret_cast<std::uint8_t*>(to.data()) + begin_; // NOLINT: bytes
-  }
-  column(const column&) = delete;
-  column& operator=(const column&) = delete;
-  ~column() {
-    to_.resize(
-      static_cast<std::size_t>(at_ - reinterpret_cast<std::uint8_t*>(to_.data()))); // NOLINT
-  }
-  void put(std::uint64_t n) {
+  explicit column(char* room) : at_(room) {}
+  char* end() const { return at_; }
+  [[gnu::always_inline]] void put(std::uint64_t n) {
     for (; n >= 0x80; n >>= 7)
-      *at_++ = static_cast<std::uint8_t>(n | 0x80U);
-    *at_++ = static_cast<std::uint8_t>(n);
+      *at_++ = static_cast<char>(n | 0x80U);
+    *at_++ = static_cast<char>(n);
   }
   /// Small numbers of either sign are short.
-  void put_signed(std::int64_t n) {
+  [[gnu::always_inline]] void put_signed(std::int64_t n) {
     put((static_cast<std::uint64_t>(n) << 1) ^ static_cast<std::uint64_t>(n >> 63));
   }
 
 private:
-  std::string& to_;
-  std::size_t begin_;
-  std::uint8_t* at_;
+  char* at_;
 };
 
 std::int64_t difference(std::uint64_t a, std::uint64_t b) {
@@ -147,12 +140,16 @@ std::string builder::encode(std::size_t from, std::uint64_t lost) {
   std::vector<std::uint8_t> roles(texts_.size(), none);
   std::vector<std::uint32_t> numbers(texts_.size(), 0);
   std::vector<std::uint32_t> used{0};
-  auto use = [&](std::uint32_t text, role as) {
+  auto use_anew = [&](std::uint32_t text, role as) {
     if (text != 0 && numbers[text] == 0) {
       numbers[text] = static_cast<std::uint32_t>(used.size());
       used.push_back(text);
     }
     roles[text] = static_cast<std::uint8_t>(roles[text] | as);
+  };
+  auto use = [&](std::uint32_t text, role as) {
+    if ((roles[text] & as) == 0) [[unlikely]]
+      use_anew(text, as);
   };
   std::vector<word> words;
   cause_words causes{words};
@@ -187,10 +184,12 @@ std::string builder::encode(std::size_t from, std::uint64_t lost) {
   store::put_varint(raw_, used.size() - 1);
   for (auto t = used.begin() + 1; t != used.end(); ++t)
     store::put_bytes(raw_, text_of(texts_[*t]));
+  std::string room(rows.size() * widest_field, '\0');
   auto all = [&](auto of) {
-    column c{raw_, rows.size()};
+    column c{room.data()};
     for (const auto& r : rows)
       of(c, r);
+    raw_.append(room.data(), c.end());
   };
   std::uint64_t before = raw(lowest);
   all([&](column& c, const row& r) {

@@ -203,13 +203,13 @@ bool is_log(const api::request& r) {
 /// With whom the trace of what follows begins. Nothing that a request carries is in it but its
 /// path: a query may hold anything. Whom a token names is known only to the worker, which says it
 /// then.
-kernel::trace::asker asker_of(const http::request& what, const api::user& who) {
-  return {.user = what.fields.has("Authorization") ? "(a token's)" : who.name,
+kernel::trace::asker_view asker_of(const http::request& what, const api::user& who) {
+  return {.user = what.fields.has("Authorization") ? "(a token's)" : std::string_view{who.name},
           .verb = what.method,
-          .path = what.target.substr(0, what.target.find('?')),
-          .agent = std::string{what.fields.get("User-Agent")},
+          .path = std::string_view{what.target}.substr(0, what.target.find('?')),
+          .agent = what.fields.get("User-Agent"),
           .address = what.from.address,
-          .parent = std::string{what.fields.get("traceparent")}};
+          .parent = what.fields.get("traceparent")};
 }
 
 void serve(pointer self, http::request what, const http::responder& to) {

@@ -5,19 +5,30 @@
 #include <iterator>
 
 namespace troupe::kernel::trace {
+namespace {
 
-std::string asker::text() const {
-  constexpr std::size_t longest[] = {64, 16, 160, 64, 46, 55, 400};
-  const std::string* fields[] = {&user, &verb, &path, &agent, &address, &parent, &note};
+std::string lines_of(const asker_view& who) {
+  const std::string_view fields[] = {who.user.substr(0, 64),    who.verb.substr(0, 16),
+                                     who.path.substr(0, 160),   who.agent.substr(0, 64),
+                                     who.address.substr(0, 46), who.parent.substr(0, 55),
+                                     who.note.substr(0, 400)};
   auto size = std::size(fields) - 1;
-  for (std::size_t i = 0; i < std::size(fields); ++i)
-    size += std::min(fields[i]->size(), longest[i]);
+  for (auto field : fields)
+    size += field.size();
   std::string out(size, '\n');
   auto* to = out.data();
-  for (std::size_t i = 0; i < std::size(fields); ++i, ++to)
-    for (char c : std::string_view{*fields[i]}.substr(0, longest[i]))
-      *to++ = static_cast<unsigned char>(c) < ' ' ? ' ' : c;
+  for (auto field : fields) {
+    for (const unsigned char c : field)
+      *to++ = static_cast<char>(std::max<unsigned char>(c, ' '));
+    ++to;
+  }
   return out;
+}
+
+} // namespace
+
+std::string asker::text() const {
+  return lines_of({user, verb, path, agent, address, parent, note});
 }
 
 asker asker::read(std::string_view text) {
@@ -31,9 +42,9 @@ asker asker::read(std::string_view text) {
   return out;
 }
 
-void asked_by(const asker& who) {
+void asked_by(const asker_view& who) {
   if (auto* f = this_thread().handling; f && f->writing)
-    f->asker = who.text();
+    f->asker = lines_of(who);
 }
 
 std::string current_asker() {

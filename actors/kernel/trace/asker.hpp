@@ -25,8 +25,13 @@ struct asker {
   static asker read(std::string_view text);
 };
 
+/// An asker's fields where they stand in a request: each request has one, and none is copied.
+struct asker_view {
+  std::string_view user, verb, path, agent, address, parent, note;
+};
+
 /// Says who asked with the message being handled.
-void asked_by(const asker& who);
+void asked_by(const asker_view& who);
 
 /// What asked_by() said of the message being handled, as its text(); empty: nothing.
 std::string current_asker();

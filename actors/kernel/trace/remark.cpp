@@ -20,7 +20,7 @@ void remark(const std::type_info& type, const happening& what) {
            .ended = now};
   r.name_object(what.object);
   if (raw(what.begun_with) != 0 && what.begun_with != r.cause)
-    ring.write({.id = r.id, .cause = what.begun_with, .what = record::kind::also});
+    ring.write_causes(r.id, {&what.begun_with, 1});
   ring.write_text(r.id, what.by.text());
   ring.write(r);
   if (what.leads_on)

@@ -104,7 +104,12 @@ void about(std::string_view object) {
 }
 
 void also_caused_by(cause_id cause) {
-  if (auto* f = this_thread().handling; f && f->writing && raw(cause) != 0)
+  auto* f = this_thread().handling;
+  if (!f || !f->writing || raw(cause) == 0 || cause == f->id)
+    return;
+  if (f->also.empty())
+    f->also.reserve(recorder::ring::piece_words);
+  if (f->also.empty() || f->also.back() != cause)
     f->also.push_back(cause);
 }
 

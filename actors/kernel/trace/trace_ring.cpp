@@ -19,7 +19,7 @@ std::uint64_t pack(path_id high, path_id low) {
   return (static_cast<std::uint64_t>(high) << 32) | low;
 }
 
-/// Where the text of a piece stands: around the id and the word that says what the record is.
+/// Where the words of a piece stand: around the id and the word that says what the record is.
 std::size_t text_word(std::size_t i) { return i < 6 ? 1 + i : 2 + i; }
 
 /// The ring is larger than the caches: a slot that is fetched only when its turn comes is waited
@@ -142,42 +142,43 @@ void recorder::ring::write(const record& r) {
   to->sequence.store(2 * position + 2, std::memory_order_release);
 }
 
-void recorder::ring::write_text(cause_id of, std::string_view text) {
-  for (; slots != 0 && !text.empty(); text.remove_prefix(std::min(text.size(), text_bytes))) {
+void recorder::ring::write_pieces(cause_id of, record::kind what, std::span<const std::byte> all) {
+  while (slots != 0 && !all.empty()) {
+    piece one{};
+    auto bytes = std::min(all.size(), sizeof one);
+    std::memcpy(one.data(), all.data(), bytes);
+    all = all.subspan(bytes);
     auto position = head.fetch_add(1, std::memory_order_acq_rel);
     auto* to = claim(position);
     if (!to)
       continue;
-    auto piece = text.substr(0, text_bytes);
     to->body[0].store(raw(of), std::memory_order_relaxed);
-    to->body[7].store((static_cast<std::uint64_t>(record::kind::text) << 16)
-                        | (static_cast<std::uint64_t>(piece.size()) << 32),
+    to->body[7].store((static_cast<std::uint64_t>(what) << 16) | (std::uint64_t{bytes} << 32),
                       std::memory_order_relaxed);
-    for (std::size_t i = 0; i * 8 < piece.size(); ++i) {
-      std::uint64_t word = 0;
-      std::memcpy(&word, piece.data() + i * 8, std::min<std::size_t>(8, piece.size() - i * 8));
-      to->body[text_word(i)].store(word, std::memory_order_relaxed);
-    }
+    for (std::size_t i = 0; i * 8 < bytes; ++i)
+      to->body[text_word(i)].store(one[i], std::memory_order_relaxed);
     to->sequence.store(2 * position + 2, std::memory_order_release);
   }
 }
 
-bool recorder::ring::read_text(std::uint64_t position, std::string& to) const {
+void recorder::ring::write_text(cause_id of, std::string_view text) {
+  write_pieces(of, record::kind::text, std::as_bytes(std::span{text}));
+}
+
+void recorder::ring::write_causes(cause_id of, std::span<const cause_id> further) {
+  write_pieces(of, record::kind::also, std::as_bytes(further));
+}
+
+std::size_t recorder::ring::read_piece(std::uint64_t position, piece& to) const {
   const auto& from = ring_slots[position & (slots - 1)];
   if (from.sequence.load(std::memory_order_acquire) != 2 * position + 2)
-    return false;
-  std::array<char, text_bytes> piece{};
-  auto length =
-    std::min<std::size_t>((from.body[7].load(std::memory_order_relaxed) >> 32) & 0xff, text_bytes);
-  for (std::size_t i = 0; i * 8 < length; ++i) {
-    auto word = from.body[text_word(i)].load(std::memory_order_relaxed);
-    std::memcpy(piece.data() + i * 8, &word, 8);
-  }
+    return 0;
+  auto bytes =
+    std::min<std::size_t>((from.body[7].load(std::memory_order_relaxed) >> 32) & 0xff, sizeof to);
+  for (std::size_t i = 0; i * 8 < bytes; ++i)
+    to[i] = from.body[text_word(i)].load(std::memory_order_relaxed);
   std::atomic_thread_fence(std::memory_order_acquire);
-  if (from.sequence.load(std::memory_order_relaxed) != 2 * position + 2)
-    return false;
-  to.append(piece.data(), length);
-  return true;
+  return from.sequence.load(std::memory_order_relaxed) == 2 * position + 2 ? bytes : 0;
 }
 
 bool recorder::ring::read(std::uint64_t position, record& to) const {
@@ -249,10 +250,16 @@ void fore_parts::keep(const recorder::ring& ring, std::uint64_t position, const 
     std::find_if(parts_.begin(), parts_.end(), [&](const part& p) { return p.of == r.id; });
   if (found == parts_.end())
     found = parts_.insert(found, {.of = r.id, .from = position, .mark = mark});
-  if (r.what == record::kind::also)
-    found->causes.push_back(r.cause);
-  else
-    ring.read_text(position, found->asker);
+  recorder::ring::piece one;
+  auto bytes = ring.read_piece(position, one);
+  if (r.what == record::kind::text) {
+    found->asker.append(reinterpret_cast<const char*>(one.data()), bytes); // NOLINT: as written
+    return;
+  }
+  auto before = found->causes.size();
+  found->causes.resize(before + bytes / sizeof(cause_id));
+  for (auto i = before; i < found->causes.size(); ++i)
+    found->causes[i] = cause_id{one[i - before]};
 }
 
 std::optional<fore_parts::part> fore_parts::take(cause_id of) {

@@ -10,6 +10,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <span>
 #include <typeinfo>
 #include <unordered_map>
 
@@ -28,8 +29,8 @@ std::string name_of(const type_mark& type);
 /// What is kept of an object's name.
 inline constexpr std::size_t object_bytes = 56;
 
-/// One record as written: a message, or what belongs to one and stands in front of it: one more
-/// cause, a piece of text that says who asked.
+/// One record as written: a message, or what belongs to one and stands in front of it: a piece of
+/// its further causes, or of the text that says who asked.
 struct record {
   enum class kind : std::uint8_t { message, also, text };
   cause_id id{};
@@ -57,7 +58,8 @@ struct record {
 /// or the other did) gives up and counts. Words are atomic so that a torn read is no race.
 struct recorder::ring {
   static constexpr std::size_t words = 15;
-  static constexpr std::size_t text_bytes = (words - 2) * 8; // of a piece
+  static constexpr std::size_t piece_words = words - 2;
+  using piece = std::array<std::uint64_t, piece_words>;
   struct alignas(64) slot {
     std::atomic<std::uint64_t> sequence{0};
     std::array<std::atomic<std::uint64_t>, words> body{};
@@ -68,10 +70,11 @@ struct recorder::ring {
   void write(const record& r);
   /// In pieces, of the message that follows.
   void write_text(cause_id of, std::string_view text);
+  void write_causes(cause_id of, std::span<const cause_id> further);
   /// False: overwritten, being written, or given up.
   bool read(std::uint64_t position, record& to) const;
-  /// Appends the piece that a record of that kind has.
-  bool read_text(std::uint64_t position, std::string& to) const;
+  /// Of a record that is no message: how many bytes its piece has; 0: it is overwritten.
+  std::size_t read_piece(std::uint64_t position, piece& to) const;
   std::uint64_t end() const { return head.load(std::memory_order_acquire); }
   std::uint64_t begin() const { return end() > slots ? end() - slots : 0; }
   cause_id next_id() {
@@ -93,6 +96,7 @@ struct recorder::ring {
   std::atomic<std::uint64_t> missed{0};
 
   slot* claim(std::uint64_t position);
+  void write_pieces(cause_id of, record::kind what, std::span<const std::byte> all);
 
   // Paths are kept while an actor has them and until the ring has forgotten its last message.
   struct entry {

@@ -49,22 +49,24 @@ TEST_CASE("ring: filters by object and id, and a limit keeps the newest") {
   CHECK(two[0].id == cause_id{9});
 }
 
-TEST_CASE("ring: more causes than one are gathered") {
-  recorder of{"m0", 1, 128 * 64};
-  of.inside().write({.id = cause_id{1}, .cause = cause_id{50}, .what = record::kind::also});
-  of.inside().write({.id = cause_id{1}, .cause = cause_id{51}, .what = record::kind::also});
-  of.inside().write(numbered(1));
-  auto all = of.snapshot();
-  REQUIRE(all.size() == 1);
-  CHECK(all[0].causes == std::vector{cause_id{2}, cause_id{50}, cause_id{51}});
+TEST_CASE("ring: more causes than one are gathered, however many") {
+  std::vector all{cause_id{2}};
+  for (std::uint64_t n = 50; n < 100; ++n) {
+    recorder of{"m0", 1, 128 * 8};
+    all.push_back(cause_id{n << 56 | n});
+    of.inside().write_causes(cause_id{1}, std::span{all}.subspan(1));
+    of.inside().write(numbered(1));
+    auto found = of.snapshot();
+    REQUIRE(found.size() == 1);
+    CHECK(found[0].causes == all);
+  }
 }
 
 TEST_CASE("ring: who reads page by page gets every cause of a message that pages meet at") {
   recorder of{"m0", 1, 128 * 256};
   for (std::uint64_t n = 10; n < 30; ++n) {
     for (std::uint64_t further = 0; further < 3; ++further)
-      of.inside().write(
-        {.id = cause_id{n}, .cause = cause_id{100 + further}, .what = record::kind::also});
+      of.inside().write_causes(cause_id{n}, std::array{cause_id{100 + further}});
     of.inside().write(numbered(n));
   }
   std::uint64_t position = 0;
@@ -81,7 +83,7 @@ TEST_CASE(
   "ring: a message that is being written is read later, whole, and what came after it too") {
   recorder of{"m0", 1, 128 * 256};
   of.inside().write(numbered(1));
-  of.inside().write({.id = cause_id{2}, .cause = cause_id{50}, .what = record::kind::also});
+  of.inside().write_causes(cause_id{2}, std::array{cause_id{50}});
   of.inside().write(numbered(3));
   auto early = of.follow(0);
   REQUIRE(early.events.size() == 1);

@@ -156,3 +156,12 @@ TEST_CASE("words: none is missed, and few are found that are not there") {
     wrong += may_hold(filter, chance()) ? 1 : 0;
   CHECK(wrong < 300);
 }
+
+TEST_CASE("block: one message whose cause is as far away as can be") {
+  const written w{.numbers = {.id = cause_id{1}, .cause = cause_id{1ULL << 63}}};
+  builder to{"m"};
+  add(to, w);
+  auto read = read_block(to.encode());
+  REQUIRE(read);
+  CHECK(read->rows.at(0).cause == w.numbers.cause);
+}
