@@ -121,6 +121,7 @@ bool take(pointer self, const events& news) {
         continue;
       }
       s.objects[key_of(*e.of)] = e.of;
+      kernel::trace::also_caused_by(e.of->cause); // it may have waited for our question
     }
     s.seen = std::max(s.seen, e.of->meta.version);
     changed.push_back(e);

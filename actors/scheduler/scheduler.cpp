@@ -173,6 +173,10 @@ void answer_if_any(pointer self) {
     all = s.core->decide(s.most, self->now());
   if (all.empty() && self->now() - s.asked < wait_most)
     return;
+  const auto& known = s.all[pods].known;
+  for (const auto& d : all) // it may have waited: for the binder, for a node, for a leader
+    if (auto pod = known.find(d.pod.ns + '/' + d.pod.name); pod != known.end())
+      kernel::trace::also_caused_by(pod->second->cause);
   auto to = std::move(*s.asker);
   s.asker.reset();
   to.answer(decided{std::move(all)});

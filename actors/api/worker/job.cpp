@@ -70,6 +70,14 @@ duration left(pointer self, const job_ptr& j) {
   return std::clamp<duration>(j->deadline - self->now(), 1ms, storage_patience);
 }
 
+/// What waits for other requests goes on in its own chain, not in that of whoever wakes it.
+template <class F> auto in_this_chain(F then) {
+  return [cause = kernel::trace::current_cause(), then = std::move(then)](const auto&... with) {
+    const kernel::trace::scope as{cause};
+    then(with...);
+  };
+}
+
 // -- views ----------------------------------------------------------------------------------------
 
 void ask_for_all(pointer self) {
@@ -89,11 +97,7 @@ void ask_for_all(pointer self) {
 /// The replica is on another thread: waking that for each request costs more than many a request.
 void ask_any(pointer self, std::function<void(const result<storage::viewed>&)> then) {
   auto& s = self->state;
-  s.viewers.push_back(
-    [cause = kernel::trace::current_cause(), then = std::move(then)](const auto& v) {
-      kernel::trace::scope as{cause};
-      then(v);
-    });
+  s.viewers.push_back(std::move(then));
   if (!s.viewing)
     ask_for_all(self);
 }
@@ -102,12 +106,11 @@ at_once perform(pointer self, const job_ptr& j, order::get_view o) {
   using kind = pipeline::freshness::kind;
   using how = storage::get_view::freshness;
   const auto& replica = self->state.with.replica;
-  auto take = [=, cause = kernel::trace::current_cause()](const result<storage::viewed>& v) {
-    const kernel::trace::scope as{cause}; // one round of the masters answers many requests
+  auto take = in_this_chain([=](const result<storage::viewed>& v) {
     if (v)
       return tell(self, j, event::viewed{v->of});
     tell(self, j, event::view_failed{v.error()});
-  };
+  });
   switch (o.how.what) {
   case kind::any: ask_any(self, take); break;
   case kind::at_least:
@@ -206,9 +209,9 @@ at_once perform(pointer self, const job_ptr& j, order::take_seat o) {
     if (auto it = held.lock())
       leave(self, it->at);
   };
-  auto at_last = [self, j](bool may) {
+  auto at_last = in_this_chain([self, j](bool may) {
     tell(self, j, event::seated{may ? event::queued::yes : event::queued::in_vain});
-  };
+  });
   if (enter(self, j->core.request(), *j->core.view(), o.patience, j->at, at_last))
     return event::seated{};
   return std::nullopt;
@@ -233,10 +236,10 @@ at_once perform(pointer self, const job_ptr& j, const order::take_turn& o) {
     j->leave = leave;
     return event::turn_came{};
   }
-  line->second.push_back([self, j, leave] {
+  line->second.push_back(in_this_chain([self, j, leave] {
     j->leave = leave;
     tell(self, j, event::turn_came{event::queued::yes});
-  });
+  }));
   return std::nullopt;
 }
 
@@ -311,10 +314,12 @@ at_once perform(pointer self, const job_ptr& j, order::prepare) {
 
 at_once perform(pointer self, const job_ptr& j, order::propose) {
   auto what = j->core.transaction();
-  what.cause = kernel::trace::current_cause();
+  auto cause = what.cause = kernel::trace::current_cause();
   what.fence = j->core.request().fence;
   self->ask(self->state.with.replica, storage::transact{std::move(what)}, left(self, j))
     .then([=](result<storage::transacted> r) {
+      if (!r || r->what.first == revision{}) // the store names only those who changed something
+        kernel::trace::also_caused_by(cause);
       if (r)
         return tell(self, j, event::applied{r->what, r->after});
       tell(self, j, event::not_applied{r.error()});

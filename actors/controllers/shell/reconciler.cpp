@@ -38,6 +38,7 @@ struct performance {
   std::size_t next = 0;
   std::size_t under_way = 0;
   std::optional<failure> failed;
+  cause_id planned = kernel::trace::current_cause();
 };
 using performance_ptr = std::shared_ptr<performance>;
 
@@ -72,9 +73,8 @@ using client::steady;
 void pump(pointer self);
 
 /// The last one alone will not do: that is often the echo of the controller's own write.
-void note_cause(std::vector<cause_id>& of_key) {
+void note_cause(std::vector<cause_id>& of_key, cause_id now = kernel::trace::current_cause()) {
   constexpr std::size_t most = 16;
-  auto now = kernel::trace::current_cause();
   if (raw(now) == 0 || (!of_key.empty() && of_key.back() == now))
     return;
   if (of_key.size() == most)
@@ -146,8 +146,10 @@ void finish(pointer self, const performance_ptr& p) {
   auto& s = self->state;
   --s.performing;
   s.awaited.performed(p->key);
-  if (p->failed)
+  if (p->failed) {
+    note_cause(s.causes[p->key], p->planned); // a deadline that passed does not lead there
     note_cause(s.causes[p->key]);
+  }
   if (!p->failed) {
     s.trouble.erase(p->key);
     s.queue.done(p->key);
@@ -266,9 +268,11 @@ bool must_count(pointer self, const std::string& key, const actions& plan) {
   auto r = request_for(*which);
   ++s.performing;
   self->ask(s.with.api, client::call{signed_by(self, std::move(r))}, client::call_deadline)
-    .then([self, key, which](const result<client::called>& answer) {
+    .then([self, key, which,
+           planned = kernel::trace::current_cause()](const result<client::called>& answer) {
       auto& h = self->state;
       --h.performing;
+      note_cause(h.causes[key], planned);
       note_cause(h.causes[key]);
       if (auto from = answer ? trusted_from(h.known, *which, answer->answer) : std::nullopt) {
         h.awaited.expect(key, which->of, *from, steady(self));
@@ -335,6 +339,18 @@ bool gathers_news(reconciler_state& s, const std::string& key, instant now) {
   return found != s.gathers.end();
 }
 
+/// What made a key due leads to its plan's writes; where that only waits, to those of the next.
+void name_causes(reconciler_state& s, const std::string& key, const actions& plan,
+                 std::set<cause_id>& named) {
+  auto waits = [](const action& a) { return std::holds_alternative<again>(a); };
+  if (!plan.empty() && std::ranges::all_of(plan, waits))
+    return;
+  if (auto all = s.causes.extract(key); all && !plan.empty())
+    for (auto why : all.mapped())
+      if (why != kernel::trace::current_cause() && named.insert(why).second)
+        kernel::trace::also_caused_by(why);
+}
+
 void pump(pointer self) {
   auto& s = self->state;
   auto now = steady(self);
@@ -352,10 +368,6 @@ void pump(pointer self) {
       s.queue.park(*key);
       continue;
     }
-    if (auto all = s.causes.extract(*key))
-      for (auto why : all.mapped())
-        if (why != kernel::trace::current_cause() && named.insert(why).second)
-          kernel::trace::also_caused_by(why);
     auto trouble = s.trouble.find(*key);
     auto began = steady(self);
     auto plan = s.with.what.plan(
@@ -365,6 +377,7 @@ void pump(pointer self) {
        .seed = s.random(),
        .trouble = trouble == s.trouble.end() ? std::nullopt : std::optional{trouble->second}});
     note_effort(self, *key, began);
+    name_causes(s, *key, plan, named);
     if (!must_count(self, *key, plan))
       perform(self, *key, std::move(plan));
   }
@@ -386,7 +399,13 @@ void learn(pointer self, const client::informed::news& news) {
     std::vector<api::object_ptr> all;
     for (const auto& e : news.events)
       all.push_back(e.of);
-    s.known.whole(*of, all, tell);
+    s.known.whole(*of, all, [&](const resource& r, const auto& now, const auto& before) {
+      keys its;
+      s.with.what.concerns(s.known, r, now, before, its);
+      for (const auto& key : its) // a list does not lead to who wrote it
+        note_cause(s.causes[key], now ? now->cause : cause_id{});
+      concerned.merge(its);
+    });
   } else {
     for (const auto& e : news.events)
       if (e.what == api::event::kind::deleted)
