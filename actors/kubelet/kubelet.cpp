@@ -140,8 +140,8 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
     .strategy = kernel::strategy::rest_for_one};
   out.tree.children = {
     {"engine", restart::always,
-     [source = with.driver, how = with.pulls](const place& at) {
-       return engine::spawn_engine(at, source, how);
+     [source = with.driver, how = with.pulls, starts = with.starts](const place& at) {
+       return engine::spawn_engine(at, source, how, starts);
      },
      out.engine.slot()},
     {"recorder", restart::always,

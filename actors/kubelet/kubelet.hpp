@@ -52,6 +52,7 @@ struct settings {
 
   engine::driver_source driver;
   engine::pulls pulls = engine::pulls::together;
+  engine::turns starts;
   std::string runtime_name = "containerd"; // the scheme of container ids
   std::shared_ptr<runtime::host> host;
   runtime::machine_facts machine;                // what host->facts() said at the start

@@ -1,7 +1,7 @@
 #include "actors/kubelet/engine/engine.hpp"
 
 #include "actors/kernel/actor.hpp"
-#include "actors/kernel/trace/trace.hpp"
+#include "actors/kernel/trace/remark.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -9,6 +9,8 @@
 #include <set>
 
 namespace troupe::engine {
+
+struct waited_its_turn {}; // in the trace
 
 namespace {
 
@@ -21,6 +23,13 @@ struct shared_pull {
   bool begun = false;
 };
 
+struct waiting_sandbox {
+  runtime::sandbox_config config;
+  runtime::reply<std::string> to;
+  instant since;
+  cause_id asked_with = kernel::trace::current_cause();
+};
+
 struct engine_state {
   engine_state() = default;
   std::shared_ptr<runtime::driver> driver;
@@ -29,6 +38,9 @@ struct engine_state {
   std::map<std::string, std::string> prints; // by uid: what the last list showed of that pod
   pulls how = pulls::together;
   std::deque<shared_pull> queue; // in the order of asking: those under way are in front
+  turns starts;
+  std::deque<waiting_sandbox> line;
+  bool line_timer = false; // is set
   bool listing = false;
   bool lost = false; // something happened that nobody can name: list once more
 };
@@ -135,6 +147,44 @@ runtime::reply<std::string> to_made_for(pointer self, std::string uid,
   };
 }
 
+void begin_sandboxes(pointer self);
+
+/// The reply of a call that begins now, and that new pods wait for.
+template <class T> runtime::reply<T> in_turns(pointer self, runtime::reply<T> to) {
+  if (!self->state.starts.limits())
+    return to;
+  auto ended = [self, call = self->state.starts.begin(self->monotonic())] {
+    self->state.starts.end(call);
+    begin_sandboxes(self);
+  };
+  return [me = caf::actor_cast<engine_actor>(self), ended, to = std::move(to)](result<T> r) {
+    to(std::move(r));
+    kernel::tell(me, driver_timer{ended});
+  };
+}
+
+void begin_sandboxes(pointer self) {
+  auto& state = self->state;
+  for (; !state.line.empty(); state.line.pop_front()) {
+    if (auto wait = state.starts.wait(self->monotonic()); wait > 0ns) {
+      if (!std::exchange(state.line_timer, true))
+        self->after(wait, driver_timer{[self] {
+                      self->state.line_timer = false;
+                      begin_sandboxes(self);
+                    }});
+      return;
+    }
+    auto& next = state.line.front();
+    if (next.asked_with != kernel::trace::current_cause())
+      kernel::trace::remark(typeid(waited_its_turn),
+                            {.object = "Pod/" + next.config.pod.ns + "/" + next.config.pod.name,
+                             .lasted = self->now() - next.since,
+                             .begun_with = next.asked_with});
+    const kernel::trace::scope as{next.asked_with};
+    state.driver->run_sandbox(next.config, in_turns<std::string>(self, std::move(next.to)));
+  }
+}
+
 auto find_pull(engine_state& state, const pull_image& what) {
   return std::ranges::find_if(state.queue, [&](const shared_pull& one) {
     return one.what.name == what.name && one.what.auth == what.auth;
@@ -205,8 +255,10 @@ void answer_health(runtime::driver& driver, kernel::promise<health> later) {
   });
 }
 
-engine_actor::behavior_type engine(pointer self, const driver_source& source, pulls how) {
+engine_actor::behavior_type engine(pointer self, const driver_source& source, pulls how,
+                                   turns starts) {
   self->state.how = how;
+  self->state.starts = std::move(starts);
   self->state.driver = source(time_of(self));
   self->state.driver->watch(
     [me = caf::actor_cast<engine_actor>(self)](const runtime::change& change) {
@@ -216,7 +268,9 @@ engine_actor::behavior_type engine(pointer self, const driver_source& source, pu
   return {
     [self](const run_sandbox& m) -> kernel::reply<made> {
       auto later = self->promise<made>();
-      self->state.driver->run_sandbox(m.config, to_made_for(self, m.config.pod.uid, later));
+      self->state.line.push_back(
+        {m.config, to_made_for(self, m.config.pod.uid, later), self->now()});
+      begin_sandboxes(self);
       return later;
     },
     [self](const stop_sandbox& m) -> kernel::reply<kernel::done> {
@@ -231,13 +285,14 @@ engine_actor::behavior_type engine(pointer self, const driver_source& source, pu
     },
     [self](const create_container& m) -> kernel::reply<made> {
       auto later = self->promise<made>();
-      self->state.driver->create_container(m.sandbox_id, m.config, m.sandbox,
-                                           to_made_for(self, m.sandbox.pod.uid, later));
+      self->state.driver->create_container(
+        m.sandbox_id, m.config, m.sandbox,
+        in_turns<std::string>(self, to_made_for(self, m.sandbox.pod.uid, later)));
       return later;
     },
     [self](const start_container& m) -> kernel::reply<kernel::done> {
       auto later = self->promise<kernel::done>();
-      self->state.driver->start_container(m.id, to_done(later));
+      self->state.driver->start_container(m.id, in_turns<void>(self, to_done(later)));
       return later;
     },
     [self](const stop_container& m) -> kernel::reply<kernel::done> {
@@ -352,8 +407,9 @@ engine_actor::behavior_type engine(pointer self, const driver_source& source, pu
 
 } // namespace
 
-engine_actor spawn_engine(const kernel::place& at, driver_source source, pulls how) {
-  return kernel::spawn<engine_actor, engine_state>(at, engine, std::move(source), how);
+engine_actor spawn_engine(const kernel::place& at, driver_source source, pulls how, turns starts) {
+  return kernel::spawn<engine_actor, engine_state>(at, engine, std::move(source), how,
+                                                   std::move(starts));
 }
 
 } // namespace troupe::engine

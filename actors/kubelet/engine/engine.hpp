@@ -3,6 +3,7 @@
 
 #include "actors/kernel/place.hpp"
 #include "actors/kubelet/engine/protocol.hpp"
+#include "actors/kubelet/engine/turns.hpp"
 #include "runtime/base/driver.hpp"
 
 #include <functional>
@@ -24,7 +25,6 @@ using driver_source = std::function<std::shared_ptr<runtime::driver>(const actor
 enum class pulls : std::uint32_t { together = 0, one_by_one = 1 };
 
 /// The driver is kept until the actor is gone.
-engine_actor spawn_engine(const kernel::place& at, driver_source source,
-                          pulls how = pulls::together);
+engine_actor spawn_engine(const kernel::place& at, driver_source source, pulls how, turns starts);
 
 } // namespace troupe::engine

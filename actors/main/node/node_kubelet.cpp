@@ -39,6 +39,7 @@ result<void> node_kubelet::use_machine(kubelet::settings& k) {
   k.runtime_name = runtime_.is.name;
   k.systemd_cgroups = runtime_.is.systemd_cgroups;
   k.apparmor = runtime::examine_machine().apparmor;
+  k.starts = engine::turns{with_.starts_per_core * k.machine.cpus};
   k.allowed_sysctls = with_.allowed_sysctls;
   if (!k.systemd_cgroups) {
     CHECK_RETURN(runtime::make_cgroup(k.cgroup_root));

@@ -76,5 +76,39 @@ TEST_CASE("no container starts without its pod's limits, and the attempt is not 
   CHECK(n.container("p")["restartCount"] == 0);
 }
 
+TEST_CASE("pods start in turns, and a slow sandbox keeps nobody waiting for long") {
+  struct row {
+    std::uint32_t at_once;
+    duration sandbox;
+    duration last; // of six pods runs
+  };
+  for (auto r : {row{0, 300ms, 300ms}, row{6, 300ms, 300ms}, row{2, 300ms, 900ms},
+                 row{1, 300ms, 1800ms}, row{2, 20s, 22s}}) {
+    node n({.sandbox_start = r.sandbox}, engine::pulls::together, r.at_once);
+    n.world.advance(1s);
+    const std::vector<std::string> pods{"a", "b", "c", "d", "e", "f"};
+    auto runs = [&](const std::string& name) { return n.phase(name) == "Running"; };
+    for (const auto& name : pods)
+      n.create(name, plain);
+    auto began = n.world.now();
+    REQUIRE(n.until([&] { return std::ranges::any_of(pods, runs); }));
+    CHECK((n.world.now() - began) / 100ms == r.sandbox / 100ms);
+    REQUIRE(n.until([&] { return std::ranges::all_of(pods, runs); }));
+    CHECK((n.world.now() - began) / 100ms == r.last / 100ms);
+  }
+}
+
+TEST_CASE("a pod that is deleted while it waits its turn leaves nothing") {
+  node n({.sandbox_start = 900ms}, engine::pulls::together, 1);
+  for (int i = 0; i < 10; ++i)
+    n.create("p" + std::to_string(i), plain);
+  n.world.advance(100ms);
+  for (int i = 0; i < 10; ++i)
+    n.api->remove_pod("p" + std::to_string(i), 0, n.world.now());
+  n.world.advance(12s);
+  CHECK(n.inventory() == runtime::inventory{});
+  CHECK_FALSE(n.told("Started"));
+}
+
 } // namespace
 } // namespace troupe::kubelet::testing

@@ -75,7 +75,8 @@ struct showing_host : runtime::host {
 };
 
 struct node {
-  explicit node(fake::options with = {}, engine::pulls pulls = engine::pulls::together)
+  explicit node(fake::options with = {}, engine::pulls pulls = engine::pulls::together,
+                std::uint32_t starts = 0)
       : world(1)
       , api(std::make_shared<small_api>())
       , runtime(std::make_shared<std::shared_ptr<fake::driver>>()) {
@@ -102,6 +103,7 @@ struct node {
     s.host = machine;
     s.network = network;
     s.pulls = pulls;
+    s.starts = engine::turns{starts};
     s.files = world.world.make_pool(world.process, 2);
     s.probes = world.world.make_pool(world.process, 4);
     auto parts = assemble(world.process, s);
