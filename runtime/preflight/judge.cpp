@@ -71,7 +71,7 @@ findings check_runtime(const needs& wanted, const facts& seen) {
 findings check_logs(const needs&, const facts& seen) {
   const auto said = words_of(seen.containerd);
   if (said.size() < 3)
-    return {};
+    return {ok("not checked: the runtime's version is unknown here")};
   std::istringstream in{said[2].substr(said[2].starts_with('v') ? 1 : 0)};
   int first = 0;
   int line = 0;
@@ -81,7 +81,7 @@ findings check_logs(const needs&, const facts& seen) {
   if (in && first == 1 && ((line == 6 && patch < 22) || (line == 7 && patch < 3)))
     return {warn("containerd " + said[2] + " may drop the last lines of a container that exits",
                  "install containerd 1.6.22, 1.7.3 or later")};
-  return {};
+  return {ok("containerd " + said[2] + " is not known to drop lines")};
 }
 
 findings check_swap(const needs& wanted, const facts& seen) {

@@ -128,6 +128,6 @@ TEST_CASE("preflight: whatever faults meet, every check speaks and every complai
       spoke.insert(one.check);
       CHECK(one.mend.empty() == (one.is == verdict::ok));
     }
-    CHECK(spoke.size() == (m.wanted.containers ? 12 : 3));
+    CHECK(spoke.size() == (m.wanted.containers ? 13 : 3));
   }
 }
