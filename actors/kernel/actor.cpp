@@ -199,6 +199,9 @@ std::shared_ptr<detail::return_address> actor_core::take_return_address() {
 
 bool actor_core::admit(caf::mailbox_element_ptr& message) {
   auto& in = *inside_;
+  auto& tracer = process().tracer();
+  if (tracer.recording())
+    trace::will_write(&in.notes);
   if (in.ended.load(std::memory_order_relaxed))
     return true; // CAF bounces what asks
   if (!process().alive() && !is_exit(*message))
@@ -216,7 +219,6 @@ bool actor_core::admit(caf::mailbox_element_ptr& message) {
     }
   }
   in.waiting.fetch_add(1, std::memory_order_relaxed);
-  auto& tracer = process().tracer();
   if (!tracer.recording())
     return true;
   auto& thread = trace::this_thread();
@@ -226,7 +228,7 @@ bool actor_core::admit(caf::mailbox_element_ptr& message) {
   if (tracer.loses_causes_into(path())) [[unlikely]]
     n.cause = {};
   std::lock_guard lock{in.lock};
-  if (!in.timers.empty() && raw(n.cause) == 0)
+  if (raw(n.cause) == 0 && !in.timers.empty())
     if (auto timer = in.timers.find(message.get()); timer != in.timers.end()) {
       n.cause = timer->second;
       n.sender = in.path;
@@ -283,6 +285,10 @@ caf::invoke_message_result actor_core::traced(caf::mailbox_element& message,
       in.forget_notes();
     return dispatch(message, consume);
   }
+  trace::will_write(&in.notes);
+  trace::will_write(&in.work);
+  trace::will_write(&in.ring->ids);
+  __builtin_prefetch(in.probes.data());
   note n;
   {
     std::lock_guard lock{in.lock};

@@ -5,7 +5,7 @@
 
 namespace troupe::kernel {
 
-void spin_lock::lock() {
+void spin_lock::wait() {
   for (int tries = 0; flag_.test_and_set(std::memory_order_acquire); ++tries)
     if (tries > 64)
       std::this_thread::yield();

@@ -17,10 +17,15 @@ namespace troupe::kernel {
 /// Held for some ten instructions; yields when its holder was preempted.
 class spin_lock {
 public:
-  void lock();
+  void lock() {
+    if (flag_.test_and_set(std::memory_order_acquire)) [[unlikely]]
+      wait();
+  }
   void unlock() { flag_.clear(std::memory_order_release); }
 
 private:
+  void wait();
+
   std::atomic_flag flag_;
 };
 
@@ -79,7 +84,8 @@ struct diversion {
 };
 enum class tapping : std::uint8_t { none, caught, passed };
 
-struct actor_core::inside {
+/// What each message touches comes first, in three cache lines.
+struct alignas(64) actor_core::inside {
   using time_point = caf::actor_clock::time_point;
   struct open_ask {
     time_point due;
@@ -89,21 +95,21 @@ struct actor_core::inside {
   std::vector<detail::object_probe> probes;
   trace::recorder::ring* ring = nullptr;
   trace::path_id path = 0;
-  std::atomic<std::uint64_t> waiting{0};
-  std::atomic<std::uint64_t> handled{0};
+  spin_lock lock;                 // notes, timers and the tap: senders and the actor
+  std::atomic<bool> noted{false}; // since recording was last found off
   std::atomic<bool> ended{false};
   std::atomic<bool> watched{false}; // by a witness or a listener
+  std::atomic<std::uint64_t> waiting{0};
+  std::atomic<std::uint64_t> handled{0};
   /// While fewer wait, a message enters without a closer look: the mailbox's limit; 0 with a tap.
   std::atomic<std::uint64_t> unchecked{0};
 
-  spin_lock lock; // notes, timers and the tap: senders and the actor
-  std::atomic<bool> noted{false}; // since recording was last found off
   note_queue notes;
+  work_times work;
   std::unordered_map<const caf::mailbox_element*, cause_id> timers; // under way, with their causes
   std::shared_ptr<diversion> tapped;                                // null: no tap
 
   // Only the actor itself.
-  work_times work;
   std::unordered_map<std::uint64_t, open_ask> asks; // by response id
   std::set<std::pair<time_point, std::uint64_t>> deadlines;
   time_point armed = time_point::max(); // when the next deadline_tick comes

@@ -141,7 +141,8 @@ struct archive::inside {
     auto slots = std::max<std::size_t>(of.inside().slots, 8);
     std::unique_lock guard{lock};
     for (auto before = of.recorded(); !stopping;) {
-      write(false);
+      if (to.is_due(clock_now()))
+        write(false);
       auto now = of.recorded();
       // Before an eighth of the ring is new again.
       auto wait =

@@ -128,9 +128,14 @@ bool writer::ready(instant now) {
   return true;
 }
 
+bool writer::is_due(instant now) const {
+  return std::chrono::abs(now - saved_at_) >= save_every || gatherer_.lags();
+}
+
 void writer::write(instant now, bool all) {
   if (!ready(now))
     return;
+  auto due = std::chrono::abs(now - saved_at_) >= save_every; // the clock may be set back
   // What comes meanwhile is left for the next time: others wait for this one to end.
   for (auto end = gatherer_.newest(); gatherer_.position() < end;) {
     gatherer_.gather(builder_, block_rows);
@@ -142,7 +147,6 @@ void writer::write(instant now, bool all) {
     if (!close_block(now))
       return;
   }
-  auto due = now - saved_at_ >= save_every;
   if (due && builder_.rows() - saved_ >= busy_rows)
     close_block(now);
   else if (all || due)

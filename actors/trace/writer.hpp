@@ -28,6 +28,7 @@ public:
   /// Messages that were overwritten before they were read; counts from here on anew.
   std::uint64_t take_lost();
   std::uint64_t position() const { return position_; }
+  bool lags() const { return newest() - position_ >= from_.slots / 16; }
   std::uint64_t newest() const { return from_.end(); }
 
 private:
@@ -56,6 +57,9 @@ class writer {
 public:
   writer(const kernel::trace::recorder::ring& from, std::string dir, const limits& with);
 
+  /// A second has passed, or a sixteenth of the ring is new. Few messages cost nearly as much as
+  /// many: what writing needs has left the caches.
+  bool is_due(instant now) const;
   /// Takes what is new; every second, or when `all`, also what is not enough for a block.
   void write(instant now, bool all = false);
   /// Gathers the rest into a last block.

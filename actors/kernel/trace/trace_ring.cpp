@@ -8,6 +8,7 @@
 #include <charconv>
 #include <cstdlib>
 #include <cxxabi.h>
+#include <sys/mman.h>
 #if defined(__x86_64__)
 #include <x86intrin.h>
 #endif
@@ -91,6 +92,19 @@ thread_state& this_thread() {
   thread_local thread_state state;
   return state;
 }
+
+void* recorder::ring::slot::operator new[](std::size_t bytes) {
+  constexpr std::size_t huge_page = 2U << 20;
+  auto huge = bytes % huge_page == 0;
+  auto* all = std::aligned_alloc(huge ? huge_page : alignof(slot), bytes);
+  if (!all)
+    throw std::bad_alloc{};
+  if (huge)
+    madvise(all, bytes, MADV_HUGEPAGE);
+  return all;
+}
+
+void recorder::ring::slot::operator delete[](void* all) { std::free(all); }
 
 recorder::ring::ring(std::string name, std::uint32_t process_tag, std::size_t bytes)
     : process(std::move(name))
@@ -314,7 +328,8 @@ std::int64_t fast_now() {
     double ns_per_tick = 0;
   };
   thread_local anchor last;
-  constexpr std::uint64_t fresh = 1 << 21; // ticks: about a millisecond
+  constexpr std::uint64_t fresh = 1 << 26;   // ticks: about 20 ms
+  constexpr std::uint64_t at_once = 1 << 15; // about 10 us
   auto ticks = __rdtsc();
   auto passed = ticks - last.ticks;
   if (last.ticks != 0 && passed < fresh) {
@@ -323,6 +338,8 @@ std::int64_t fast_now() {
     return std::chrono::system_clock::now().time_since_epoch().count();
   }
   auto time = std::chrono::system_clock::now().time_since_epoch().count();
+  if (__rdtsc() - ticks > at_once) // the thread was put aside between the two
+    return time;
   auto span = time - last.time;
   // Not from an interval in which the clock was set: then the old rate stays.
   if (last.ticks != 0 && span > 0 && span < 10'000'000'000)

@@ -53,6 +53,16 @@ struct record {
   }
 };
 
+/// Most of a record's cost is waiting for memory, and each atomic step waits alone: what will be
+/// written is asked for early.
+[[gnu::always_inline]] inline void will_write(const void* at) {
+#if defined(__x86_64__)
+  asm volatile("prefetchw (%0)" : : "r"(at)); // the builtin is this only for a named processor
+#else
+  __builtin_prefetch(at, 1);
+#endif
+}
+
 /// A writer claims a slot by making its sequence odd; a reader takes what has the same even
 /// sequence before and after. A writer that finds its slot claimed (it stalled for a whole round,
 /// or the other did) gives up and counts. Words are atomic so that a torn read is no race.
@@ -63,6 +73,9 @@ struct recorder::ring {
   struct alignas(64) slot {
     std::atomic<std::uint64_t> sequence{0};
     std::array<std::atomic<std::uint64_t>, words> body{};
+    /// In huge pages where there are some: else every 32nd record waits for the page tables.
+    static void* operator new[](std::size_t bytes);
+    static void operator delete[](void* all);
   };
 
   ring(std::string process, std::uint32_t tag, std::size_t bytes);
@@ -79,6 +92,11 @@ struct recorder::ring {
   std::uint64_t begin() const { return end() > slots ? end() - slots : 0; }
   cause_id next_id() {
     auto n = ids.fetch_add(1, std::memory_order_relaxed) & ((std::uint64_t{1} << 40) - 1);
+    if (slots != 0) { // its record's, unless another thread is faster
+      const auto& next = ring_slots[head.load(std::memory_order_relaxed) & (slots - 1)];
+      will_write(&next.sequence);
+      will_write(&next.body.back());
+    }
     return static_cast<cause_id>(tag | n);
   }
 
@@ -150,7 +168,7 @@ struct thread_state {
 thread_state& this_thread();
 
 /// Nanoseconds since the epoch at the price of a time stamp counter: the system's clock is read
-/// about once a millisecond and thread. Never goes back on one thread by more than the clock is set
+/// about every 20 ms by each thread. Never goes back on one thread by more than the clock is set
 /// back.
 std::int64_t fast_now();
 
