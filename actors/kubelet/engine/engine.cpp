@@ -28,6 +28,7 @@ struct waiting_sandbox {
   runtime::reply<std::string> to;
   instant since;
   cause_id asked_with = kernel::trace::current_cause();
+  std::vector<kernel::promise<kernel::done>> awaited_by{};
 };
 
 struct engine_state {
@@ -182,7 +183,19 @@ void begin_sandboxes(pointer self) {
                              .begun_with = next.asked_with});
     const kernel::trace::scope as{next.asked_with};
     state.driver->run_sandbox(next.config, in_turns<std::string>(self, std::move(next.to)));
+    const kernel::trace::scope as_asked{cause_id{}}; // each answer follows from its own question
+    for (auto& one : next.awaited_by)
+      one.answer(kernel::done{});
   }
+}
+
+kernel::reply<kernel::done> answer_in_turn(pointer self, const std::string& uid) {
+  auto& line = self->state.line;
+  auto its = std::find_if(line.rbegin(), line.rend(), // it has just come
+                          [&](const waiting_sandbox& one) { return one.config.pod.uid == uid; });
+  if (its == line.rend())
+    return kernel::done{};
+  return its->awaited_by.emplace_back(self->promise<kernel::done>());
 }
 
 auto find_pull(engine_state& state, const pull_image& what) {
@@ -273,6 +286,7 @@ engine_actor::behavior_type engine(pointer self, const driver_source& source, pu
       begin_sandboxes(self);
       return later;
     },
+    [self](const await_turn& m) { return answer_in_turn(self, m.pod_uid); },
     [self](const stop_sandbox& m) -> kernel::reply<kernel::done> {
       auto later = self->promise<kernel::done>();
       self->state.driver->stop_sandbox(m.id, to_done(later));

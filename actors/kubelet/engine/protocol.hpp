@@ -21,6 +21,11 @@ struct run_sandbox {
   using local_only = void;
   runtime::sandbox_config config;
 };
+/// Answered once this pod's run_sandbox waits for no other pod: at once when none is in line.
+struct await_turn {
+  using local_only = void;
+  std::string pod_uid;
+};
 struct stop_sandbox {
   using local_only = void;
   std::string id;
@@ -199,6 +204,7 @@ struct relist {
 
 using engine_actor = caf::typed_actor<        //
   proto::ask<run_sandbox, made>,              //
+  proto::ask<await_turn, kernel::done>,       //
   proto::ask<stop_sandbox, kernel::done>,     //
   proto::ask<remove_sandbox, kernel::done>,   //
   proto::ask<create_container, made>,         //

@@ -186,8 +186,14 @@ void run(pointer self, const run_sandbox& what, step_done then) {
     self->ask(self->state.with->engine, engine::run_sandbox{std::move(*config)}, runtime_deadline)
       .then(made);
   });
-  look_for_images(self);
-  prepare_early(self, join);
+  // Not before: many pods that come at once would keep the node and the master from the first.
+  self->ask(self->state.with->engine, engine::await_turn{self->state.uid}, runtime_deadline)
+    .then([self, epoch, join](const result<kernel::done>&) {
+      if (self->state.epoch != epoch || self->state.interrupt) // it is to end by now
+        return join();
+      look_for_images(self);
+      prepare_early(self, join);
+    });
 }
 
 void start(pointer self, const start_container& what, step_done then) {

@@ -98,6 +98,20 @@ TEST_CASE("pods start in turns, and a slow sandbox keeps nobody waiting for long
   }
 }
 
+TEST_CASE("a pod's volumes are made when its turn comes, while its sandbox is") {
+  node n({.sandbox_start = 300ms}, engine::pulls::together, 1);
+  n.world.advance(1s);
+  const std::string named = R"("volumes":[{"name":"v","downwardAPI":{"items":
+    [{"path":"name","fieldRef":{"fieldPath":"metadata.name"}}]}}],)";
+  for (const auto* name : {"a", "b", "c"})
+    n.create(name, named + plain);
+  n.world.advance(150ms);
+  for (std::size_t turns = 1; turns <= 3; ++turns) {
+    CHECK(n.machine->shown.size() == turns);
+    n.world.advance(300ms);
+  }
+}
+
 TEST_CASE("a pod that is deleted while it waits its turn leaves nothing") {
   node n({.sandbox_start = 900ms}, engine::pulls::together, 1);
   for (int i = 0; i < 10; ++i)
