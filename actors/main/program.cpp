@@ -5,6 +5,7 @@
 #include "runtime/host/memory.hpp"
 
 #include <CLI/CLI.hpp>
+#include <absl/synchronization/mutex.h>
 #include <cstdlib>
 #include <filesystem>
 #include <iostream>
@@ -75,5 +76,7 @@ int run(int argc, char** argv) {
 int main(int argc, char** argv) {
   umask(077); // keys, the store, the logs
   troupe::runtime::bound_thread_caches();
+  // Debian's Abseil would keep a graph of all locks that gRPC takes, as for debugging.
+  absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
   return troupe::program::run(argc, argv);
 }
