@@ -71,21 +71,6 @@ std::vector<std::string> missing_programs(const needs& wanted) {
   return out;
 }
 
-/// The errno; 0: a server could listen there.
-int try_to_bind(const listener& at) {
-  const addrinfo hints{.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_socktype = SOCK_STREAM};
-  addrinfo* found = nullptr;
-  if (getaddrinfo(at.address.c_str(), std::to_string(at.port).c_str(), &hints, &found) != 0)
-    return EADDRNOTAVAIL;
-  const descriptor probe{socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0)};
-  const int on = 1; // as the servers do: connections that linger are not in their way
-  const bool bound = probe && setsockopt(probe.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0
-                     && bind(probe.get(), found->ai_addr, found->ai_addrlen) == 0;
-  const int error = bound ? 0 : errno;
-  freeaddrinfo(found);
-  return error;
-}
-
 /// In a file without a name; none where the file system has no such files.
 std::optional<duration> time_sync(const fs::path& dir) {
   const descriptor file{open(dir.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600)};
@@ -158,6 +143,20 @@ void survey_network(facts& into) {
 }
 
 } // namespace
+
+int try_to_bind(const listener& at) {
+  const addrinfo hints{.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_socktype = SOCK_STREAM};
+  addrinfo* found = nullptr;
+  if (getaddrinfo(at.address.c_str(), std::to_string(at.port).c_str(), &hints, &found) != 0)
+    return EADDRNOTAVAIL;
+  const descriptor probe{socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+  const int on = 1; // as the servers do: connections that linger are not in their way
+  const bool bound = probe && setsockopt(probe.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0
+                     && bind(probe.get(), found->ai_addr, found->ai_addrlen) == 0;
+  const int error = bound ? 0 : errno;
+  freeaddrinfo(found);
+  return error;
+}
 
 std::string survey_swaps() { return text_of("/proc/swaps"); }
 

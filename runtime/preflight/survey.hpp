@@ -10,5 +10,7 @@ namespace troupe::preflight {
 [[nodiscard]] facts survey(const needs& wanted);
 /// `facts::swaps` alone.
 [[nodiscard]] std::string survey_swaps();
+/// The errno; 0: a server could listen there. Keeps nobody from doing so meanwhile.
+[[nodiscard]] int try_to_bind(const listener& at);
 
 } // namespace troupe::preflight

@@ -43,6 +43,8 @@ void take(follower_ptr self, const masters_are& m) {
 void look(follower_ptr self) {
   auto& s = self->state;
   self->after(look_every, look_for_masters{});
+  if (s.with.each_round)
+    s.with.each_round();
   auto known = s.with.board->get().all;
   if (known.empty())
     return;

@@ -60,6 +60,7 @@ struct follower_dependencies {
   std::function<masters_actor(const std::string& name)> master;
   /// Called on the actor's thread after the board has changed.
   std::function<void(const masters_known& before, const masters_known& now)> changed;
+  std::function<void()> each_round{}; // on that thread too; may be empty
 };
 /// On a node: asks one master after the other, every second, and keeps the board.
 masters_follower spawn_masters_follower(const kernel::place& at, follower_dependencies with);

@@ -1,8 +1,10 @@
 #include "actors/main/node/node_masters.hpp"
 
 #include "actors/client/types.hpp"
+#include "actors/main/join/machine.hpp"
 #include "actors/main/master/master_parts.hpp"
 #include "config/pki/files.hpp"
+#include "runtime/preflight/survey.hpp"
 
 #include <algorithm>
 #include <iostream>
@@ -45,6 +47,15 @@ std::vector<balancer::backend_address> backends(const masters_known& masters) {
   return out;
 }
 
+/// A master on this machine is yet to take the port: with the balancer there it could never start.
+bool is_promised(std::uint16_t port, const masters_known& masters) {
+  return port == masters.api_port && std::ranges::any_of(masters.all, [&](const auto& m) {
+           auto host = host_of(m.address);
+           return join::is_address(host) && join::own_address_towards({host, port}) == host
+                  && preflight::try_to_bind({.address = host, .port = port}) == 0;
+         });
+}
+
 } // namespace
 
 node_masters::node_masters(const settings::node& with, kernel::links& links, masters_known first)
@@ -59,12 +70,18 @@ node_masters::start(const settings::node& with, const std::string& ca_pem, kerne
   }
   auto out = std::make_unique<node_masters>(with, links, std::move(first));
   if (!with.balancer.empty())
-    out->serve(ca_pem);
+    out->unserved_ = ca_pem;
+  out->serve();
   return out;
 }
 
-void node_masters::serve(const std::string& ca_pem) {
+void node_masters::serve() {
+  if (!unserved_)
+    return;
   auto at = endpoint_of(with_.balancer);
+  if (at && is_promised(at->port, board_->get()))
+    return;
+  auto ca_pem = *std::exchange(unserved_, std::nullopt);
   if (!at) {
     std::cerr << at.error().message << std::endl;
     return;
@@ -103,7 +120,8 @@ kernel::child node_masters::follower() {
                               return links.import <masters_actor>(name, masters_portal);
                             },
                           .changed = [this](const masters_known& before,
-                                            const masters_known& now) { change(before, now); }};
+                                            const masters_known& now) { change(before, now); },
+                          .each_round = [this] { serve(); }};
   return {.name = "masters",
           .spawn = [d](const kernel::place& at) { return spawn_masters_follower(at, d); }};
 }

@@ -11,6 +11,7 @@
 #include "netd/balancer/balancer.hpp"
 
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace troupe::program {
@@ -20,6 +21,7 @@ class node_masters {
 public:
   /// Dials the masters of the settings and those that were known last time; starts the balancer if
   /// the settings want one (a port that is taken is told on standard error, and the node goes on).
+  /// A master of this machine that has the same port goes first: until it listens, there is none.
   static result<std::unique_ptr<node_masters>>
   start(const settings::node& with, const std::string& ca_pem, kernel::links& links);
   node_masters(const settings::node& with, kernel::links& links, masters_known first);
@@ -34,12 +36,13 @@ public:
   kernel::child follower();
 
 private:
-  void serve(const std::string& ca_pem);
+  void serve();
   void change(const masters_known& before, const masters_known& now);
 
   settings::node with_;
   kernel::links& links_;
   masters_board_ptr board_;
+  std::optional<std::string> unserved_; // the CA, as PEM, while the balancer is still to start
   std::unique_ptr<balancer::balancer> balancer_;
 };
 

@@ -79,7 +79,7 @@ def devices(c: Stage) -> None:
 
 
 def from_a_url(c: Stage) -> None:
-    """static pods from a URL outlive bad answers, and a start without server and master"""
+    """static pods from a URL outlive bad answers, and a start without server and master; the master gets its port back"""
     def static(name: str) -> Tree:
         return pod(name, f"trap 'echo -{name} >>/out/statics; exit' TERM; echo +{name} >>/out/statics")
     Manifests.answer = (200, json.dumps({"apiVersion": "v1", "kind": "PodList", "items": [static("far")]}))

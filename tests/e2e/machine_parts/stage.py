@@ -84,7 +84,7 @@ class Stage(Cluster):
         until(lambda: self.look("serviceaccounts/default")["metadata"]["name"], PATIENCE, "the master serves")
 
     def start_node(self, *more: str) -> None:
-        sets = [f"name={NODE}", "cgroupRoot=/box", "balancerAddress=", f"ociRuntime={self.oci}", *self.sets]
+        sets = [f"name={NODE}", "cgroupRoot=/box", f"ociRuntime={self.oci}", *self.sets]
         self.start("node", TROUPE, "--data-dir", "/var/lib/node", "node", *more, *self.flags, *(f"--set={one}" for one in sets))
 
     def up(self) -> "Stage":
