@@ -4,6 +4,9 @@
 #include "actors/kubelet/pod/volumes.hpp"
 #include "actors/kubelet/pod/worker_state.hpp"
 #include "config/api/peek.hpp"
+#include "config/codec/json.hpp"
+
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 
@@ -271,6 +274,15 @@ void take_start_time(pointer self, const api::object& of) {
   s.terminal = phase == "Succeeded" || phase == "Failed";
 }
 
+/// An eviction or a shutdown that was told is brought to its end, also after a boot.
+void take_disruption(state& s, const api::object& of) {
+  if (s.untouched || s.terminal || s.known.ended)
+    return;
+  if (auto status = codec::read_json(api::peek_raw(*of.body, {"status"}).value_or("")))
+    s.known.ended = disruption_in(*status);
+  s.known.disrupted = s.known.ended.has_value();
+}
+
 /// The manager refuses a pod before it says which one: there was nobody yet to have an event.
 void tell_refusal(pointer self) {
   const auto& s = self->state;
@@ -301,6 +313,7 @@ void learn(pointer self, const pod_is& m) {
   if (first) {
     kernel::trace::also_caused_by(m.of->cause); // it may come from a list, or have waited for room
     take_start_time(self, *m.of);
+    take_disruption(s, *m.of);
   }
   auto was_deleted = s.spec.meta.deleted.has_value();
   auto old_grace = s.spec.meta.grace;

@@ -25,7 +25,7 @@ stages fit_into(stages all, duration delay);
 struct resident {
   std::string uid;
   std::int64_t priority = 0;
-  bool runs = false; // some container of it
+  bool runs = false; // some container of it, or its sandbox
 };
 
 /// One shutdown. A stage is over when nothing of it runs, or its time is.

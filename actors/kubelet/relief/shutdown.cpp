@@ -55,10 +55,14 @@ void warn_once(shutdown_ptr self, const std::string& text) {
 /// While the runtime does not answer, all count as running.
 std::vector<resident> residents_of(const found_pods& pods, const result<engine::listed>& there) {
   std::set<std::string> running;
-  if (there)
+  if (there) {
     for (const auto& c : there->all.containers)
       if (c.state == runtime::container_state::running)
         running.insert(c.pod_uid);
+    for (const auto& sandbox : there->all.sandboxes) // its last status waits for that
+      if (sandbox.state == runtime::sandbox_state::ready)
+        running.insert(sandbox.pod.uid);
+  }
   std::vector<resident> out;
   for (const auto& one : pods.all)
     if (auto p = views::pod_demand::from(*one); p && !p->ended)
@@ -114,8 +118,9 @@ void listen_to_logind(shutdown_ptr self) {
     .then([self](const result<runtime::shutdown_lock::news>& heard) {
       const auto& s = self->state;
       if (!heard) {
-        warn_once(self, "a shutdown will not wait for pods: " + heard.error().message
-                          + "; it takes dbus and systemd-logind");
+        if (!s.over) // else the bus has gone with the rest of the machine
+          warn_once(self, "a shutdown will not wait for pods: " + heard.error().message
+                            + "; it takes dbus and systemd-logind");
         return self->after(listen_for, listen_again{});
       }
       follow_logind(self, *heard);

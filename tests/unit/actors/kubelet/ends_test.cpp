@@ -197,3 +197,18 @@ TEST_CASE("kubelet: a node without memory sends a pod away") {
   n.create("late", plain);
   CHECK(n.until([&] { return n.phase("late") == "Running"; }));
 }
+
+TEST_CASE("kubelet: a pod that was being sent away does not come back with the next kubelet") {
+  node n({.sandbox_stop = 5s});
+  n.create("p", plain);
+  REQUIRE(n.until([&] { return n.phase("p") == "Running"; }));
+  n.machine->facts_of.memory_available = 50U << 20;
+  REQUIRE(n.until([&] { return n.condition("p", "DisruptionTarget") == "True"; }));
+  n.machine->facts_of.memory_available = 1U << 30;
+  REQUIRE(n.phase("p") == "Running");
+  REQUIRE(n.world.process->kill("kubelet/work/manager"));
+  REQUIRE(n.until([&] { return n.phase("p") == "Failed"; }));
+  CHECK(n.api->status("p")["reason"] == "Evicted");
+  CHECK(n.condition("p", "DisruptionTarget") == "True");
+  CHECK(n.container("p")["restartCount"] == 0);
+}
