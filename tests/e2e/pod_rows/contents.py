@@ -1,9 +1,10 @@
 """What containers find in their variables and volumes. A table's row: numbers, what is given, a script, what it prints."""
 import base64
 import json
+import os
 from typing import Any
 
-from cluster import until
+from cluster import ROOT, until
 from pod_rows.stage import PATIENCE, STAYS, Stage, Tree, mount, pod, row, same, sh, thing
 
 AMOUNTS = {"limits": {"cpu": "1250m", "memory": "64Mi"}, "requests": {"cpu": "250m", "memory": "32Mi"}}
@@ -173,3 +174,14 @@ def race(c: Stage) -> None:
             c.phase(name, "Running")
             judge(c, name, table)
         c.kubectl("delete", "pod", *names)
+
+
+@row("examples/reload: a sidecar tells its server of a changed ConfigMap")
+def reloads(c: Stage) -> None:
+    def greets(word: str) -> None:
+        until(lambda: same(c.inside("greeter", "wget -qO- http://127.0.0.1:8080"), word), PATIENCE, f"it says {word}")
+    c.kubectl("create", "--validate=false", "-f", os.path.join(ROOT, "examples/reload/pod.yaml"))
+    greets("Hello")
+    c.kubectl("patch", "configmap", "greeter", "-p", '{"data": {"greeting": "Salve"}}')
+    greets("Salve")
+    until(lambda: same(c.kubectl("logs", "greeter", "-c", "reload").count("reloaded"), 2), PATIENCE, "once for each content")

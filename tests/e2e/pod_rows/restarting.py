@@ -1,8 +1,6 @@
 """Restart rules, probes that restart or do not, and containers that join a pod."""
-import os
-
 from cluster import expect, until
-from pod_rows.stage import PATIENCE, STAYS, Stage, Tree, mount, pod, row, same, sh
+from pod_rows.stage import PATIENCE, STAYS, Stage, Tree, mount, pod, row, same, sh, with_python
 
 KEPT = [{"name": "k", "emptyDir": {}}]
 HEALTH = """
@@ -47,12 +45,10 @@ def start_over(c: Stage) -> None:
 
 @row("50 grpc-liveness-ok; a service that does not serve is not ready")
 def grpc_probes(c: Stage) -> None:
-    paths = [p for p in ("usr", "lib", "lib64") if os.path.exists(f"/{p}")]  # the machine's Python
     probe: Tree = {"grpc": {"port": 5000}, "periodSeconds": 1, "timeoutSeconds": 30}
-    c.create(pod("grpc", sh(command=["/usr/bin/python3", "-c", HEALTH], volumeMounts=[mount(p, readOnly=True) for p in paths],
-                            startupProbe={**probe, "failureThreshold": PATIENCE}, livenessProbe={**probe, "failureThreshold": 1},
-                            readinessProbe={**probe, "grpc": {"port": 5000, "service": "ill"}}),
-                 volumes=[{"name": p, "hostPath": {"path": f"/{p}"}} for p in paths]))
+    c.create(with_python("grpc", sh(command=["/usr/bin/python3", "-c", HEALTH],
+                                    startupProbe={**probe, "failureThreshold": PATIENCE}, livenessProbe={**probe, "failureThreshold": 1},
+                                    readinessProbe={**probe, "grpc": {"port": 5000, "service": "ill"}})))
     c.awaits("grpc", "jsonpath={.status.containerStatuses[0].started}=true")
     until(lambda: c.kubectl("logs", "grpc").count("well") >= 3, PATIENCE, "it was probed three times")
     c.told("grpc", "NOT_SERVING")

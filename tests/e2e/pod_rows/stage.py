@@ -30,6 +30,13 @@ def mount(volume: str, path: str = "", **more: Any) -> Tree:
     return {"name": volume, "mountPath": path or f"/{volume}", **more}
 
 
+def with_python(name: str, main: Tree, **spec: Any) -> Tree:
+    """A pod whose container has the machine's, at /usr/bin/python3."""
+    paths = [p for p in ("usr", "lib", "lib64") if os.path.exists(f"/{p}")]
+    return pod(name, {**main, "volumeMounts": [mount(p, readOnly=True) for p in paths]},
+               volumes=[{"name": p, "hostPath": {"path": f"/{p}"}} for p in paths], **spec)
+
+
 def same(got: Any, wanted: Any) -> bool:
     expect(got == wanted, f"{got!r} instead of {wanted!r}")
     return True
@@ -37,9 +44,15 @@ def same(got: Any, wanted: Any) -> bool:
 
 class Stage(Cluster):
     def __init__(self, masters: int) -> None:
-        super().__init__(masters=masters, nodes=1)
+        super().__init__(masters=masters, nodes=2)
         self.sets += [f"registryConfigDir={self.path('certs.d')}", "maxParallelImagePulls=2", "volumeSyncFrequency=1s"]
         subprocess.run([os.path.join(ROOT, "examples", "images", "build"), self.path("images")], check=True)
+
+    def up(self) -> "Stage":
+        """The second node has only pods that name it."""
+        super().up()
+        self.kubectl("cordon", "node-2")
+        return self
 
     def create(self, *objects: Tree) -> None:
         self.kubectl("create", "--validate=false", "-f", "-", stdin=json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
