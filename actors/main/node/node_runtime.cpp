@@ -5,6 +5,7 @@
 #include "runtime/fake/driver.hpp"
 #include "runtime/image/pause_image.hpp"
 
+#include <condition_variable>
 #include <future>
 #include <iostream>
 
@@ -13,6 +14,35 @@ namespace {
 
 constexpr duration runtime_start = 30s;
 constexpr auto answer_deadline = 10s;
+constexpr auto first_pause = 100ms; // after an import; each further one is twice as long
+constexpr auto longest_pause = 10s;
+
+bool has_pause_image(runtime::driver& driver) {
+  auto promise = std::make_shared<std::promise<bool>>();
+  auto found = promise->get_future();
+  driver.image_status(image::pause_name, [promise](const result<runtime::image>& r) {
+    promise->set_value(r.has_value());
+  });
+  return found.wait_for(answer_deadline) == std::future_status::ready && found.get();
+}
+
+/// Until the runtime says that it has it: without it no pod starts where there is no registry.
+void bring_pause_image(const std::stop_token& stop, containerd::server& to,
+                       runtime::driver& driver) {
+  std::mutex alone;
+  std::unique_lock held{alone};
+  std::condition_variable_any never;
+  for (duration pause = first_pause;; pause = std::min<duration>(2 * pause, longest_pause)) {
+    auto done = to.await_ready(runtime_start);
+    if (done)
+      done = to.import_bytes(image::pause_archive());
+    if (!done)
+      std::cerr << "import the pause image: " << done.error().message << std::endl;
+    never.wait_for(held, stop, pause, [] { return false; });
+    if (stop.stop_requested() || has_pause_image(driver))
+      return;
+  }
+}
 
 } // namespace
 
@@ -32,16 +62,11 @@ result<void> start_runtime(const settings::node& with, container_runtime& to) {
     to.is.images = o.root;
     OR_RETURN(to.own, containerd::start(o));
     socket = to.own->socket();
-    to.preparing = std::thread{[server = to.own.get()] {
-      auto done = server->await_ready(runtime_start);
-      if (done)
-        done = server->import_bytes(image::pause_archive());
-      if (!done)
-        std::cerr << "import the pause image: " << done.error().message << std::endl;
-    }};
   }
   to.driver = cri::make_driver({.socket = socket, .deadlines = {.request = with.runtime_timeout}});
-  if (!to.own) {
+  if (to.own) {
+    to.preparing = std::jthread{bring_pause_image, std::ref(*to.own), std::ref(*to.driver)};
+  } else {
     OR_RETURN(to.is, cri::identify(socket, runtime_start));
     if (!with.cgroup_driver.empty())
       to.is.systemd_cgroups = with.cgroup_driver == "systemd";

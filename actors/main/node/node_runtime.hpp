@@ -16,12 +16,7 @@ struct container_runtime {
   std::unique_ptr<containerd::server> own; // null: not ours
   std::shared_ptr<runtime::driver> driver; // null: simulated
   cri::identity is{.name = "containerd"};
-  std::thread preparing; // imports the pause image meanwhile
-
-  ~container_runtime() {
-    if (preparing.joinable())
-      preparing.join();
-  }
+  std::jthread preparing; // imports the pause image meanwhile; ends before the others
 };
 
 /// Waits half a minute for somebody else's.

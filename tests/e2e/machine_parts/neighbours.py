@@ -1,9 +1,12 @@
 """The node and the programs around it: a device plugin, a server of manifests, the login manager."""
 import json
+import os
+import shutil
 import subprocess
 import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
+from unittest import mock
 
 from claiming import PATIENCE, Tree, thing
 from cluster import ROOT, TROUPE, expect, until
@@ -101,6 +104,23 @@ def from_a_url(c: Stage) -> None:
     file.unlink()
     says("statics", "+far +near -far -near")
     c.start_master()
+
+
+def failed_import(c: Stage) -> None:
+    """the image of sandboxes is imported again when that has failed"""
+    if c.given:
+        return
+    images = ["ctr", "-a", c.socket, "-n", "k8s.io", "images"]
+    subprocess.check_output([*images, "remove", *(name for name in subprocess.check_output([*images, "list", "-q"], text=True).split() if "pause" in name)])
+    c.kill("node")
+    flaky = Path("/run/flaky/ctr")
+    flaky.parent.mkdir()
+    flaky.write_text(f'#!/bin/sh\nmkdir /run/flaky/failed 2>&- && exit 1\nexec {shutil.which("ctr")} "$@"\n')
+    flaky.chmod(0o755)
+    with mock.patch.dict(os.environ, PATH=f"{flaky.parent}:{os.environ['PATH']}"):
+        c.start_node()
+    until(lambda: Path("/run/flaky/failed").exists() and b"pause" in subprocess.check_output([*images, "list", "-q"]), PATIENCE, "the image is back")
+    c.run(pod("starts"))
 
 
 def wrong_settings(c: Stage) -> None:
