@@ -2,7 +2,7 @@
 troupe_module(actors_kubelet_pod
   SOURCES pod/amounts.cpp pod/view.cpp pod/plan.cpp pod/memory.cpp pod/status.cpp pod/environment.cpp pod/make.cpp requests.cpp
           pod/security.cpp pod/mounts.cpp pod/volumes.cpp pod/tokens.cpp pod/probes.cpp pod/base64.cpp pod/credentials.cpp node/limits.cpp node/pressure.cpp node/status.cpp
-          pod/env_file.cpp pod/resize.cpp pod/restarts.cpp pod/huge_pages.cpp node/admission.cpp
+          pod/env_file.cpp pod/resize.cpp pod/restarts.cpp pod/recollection.cpp pod/huge_pages.cpp node/admission.cpp
   USES config_api config_api_views runtime_base
   LINKS nlohmann_json::nlohmann_json)
 target_link_libraries(actors_kubelet_pod PRIVATE config_codec)

@@ -53,6 +53,15 @@ constexpr std::uint32_t usual_mtu = 1500;
 
 } // namespace
 
+void remove_torn_notes(const podnet_options& options) {
+  std::error_code none; // no folder: no pods
+  for (const auto& folder : {options.results, options.ipam_dir})
+    for (const auto& file : std::filesystem::recursive_directory_iterator(folder, none))
+      if (file.is_regular_file(none) && file.path().filename() != "lock"
+          && content_of(file.path()).find_first_not_of('\0') == std::string::npos)
+        std::filesystem::remove(file, none);
+}
+
 host_gateway::host_gateway(podnet_options options) : options_(std::move(options)) {}
 
 result<void> host_gateway::set(const std::string& setting, const std::string& value) {

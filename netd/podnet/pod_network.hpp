@@ -22,6 +22,11 @@ public:
   virtual result<void> close() = 0;
 };
 
+/// CNI syncs nothing. A result that a power cut has left without its text makes every stop of that
+/// sandbox fail, and such a note of an address keeps it taken: removes both. Only while the runtime
+/// is asked for no sandbox.
+void remove_torn_notes(const podnet_options& options);
+
 /// In this process's network namespace: kernel settings, routes, then the CNI configuration, whose
 /// appearance tells the runtime that the network is ready.
 class host_gateway final : public pod_network {

@@ -232,8 +232,8 @@ private:
     auto init = std::any_of(pod_.init.begin(), pod_.init.end(),
                             [&](const auto& i) { return &i == &c && !is_sidecar(i); });
     if (init)
-      return newest != nullptr && newest->state == container_state::exited && newest->exit_code == 0
-             && !newest->superseded;
+      return newest != nullptr && newest->state == container_state::exited
+             && newest->exit_code == 0 && !newest->superseded;
     auto ephemeral = std::any_of(pod_.ephemeral.begin(), pod_.ephemeral.end(),
                                  [&](const auto& e) { return &e == &c; });
     return !ephemeral && is_ready(c, newest, known_);
@@ -412,16 +412,6 @@ bool is_ready(const container& c, const container_status* status, const memory& 
     return false;
   auto said = known.ready.find(status->id);
   return said == known.ready.end() ? !c.readiness : said->second;
-}
-
-std::optional<waiting> disruption_in(const json& status) {
-  if (!status.contains("conditions"))
-    return std::nullopt;
-  for (const auto& one : status["conditions"])
-    if (one.value("type", "") == "DisruptionTarget" && one.value("status", "") == "True"
-        && one.value("reason", "") == "TerminationByKubelet")
-      return waiting{status.value("reason", "Terminated"), one.value("message", "")};
-  return std::nullopt;
 }
 
 std::string_view phase_of(const pod& p, const pod_state& seen, const memory& known) {

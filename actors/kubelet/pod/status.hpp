@@ -5,7 +5,6 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,9 +25,6 @@ struct node_place {
 nlohmann::json status_of(const pod& p, const runtime::pod_state& seen, const memory& known,
                          const plan& next, const node_place& place, const nlohmann::json& before,
                          instant now);
-
-/// Why the node has begun to end a pod for its own sake, if the pod's status says so.
-std::optional<waiting> disruption_in(const nlohmann::json& status);
 
 /// Pending, Running, Succeeded or Failed.
 std::string_view phase_of(const pod& p, const runtime::pod_state& seen, const memory& known);

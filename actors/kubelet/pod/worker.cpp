@@ -4,9 +4,6 @@
 #include "actors/kubelet/pod/volumes.hpp"
 #include "actors/kubelet/pod/worker_state.hpp"
 #include "config/api/peek.hpp"
-#include "config/codec/json.hpp"
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 
@@ -198,6 +195,7 @@ void observe(pointer self) {
       if (!some_run || state.endings.empty() || state.gone || state.removed)
         return; // the step's end tells the rest
       state.seen = std::move(r->state);
+      restore_runs(state.seen, state.recollected);
       add_last_words(state);
       tell_status(self, decide(self));
     });
@@ -231,6 +229,7 @@ void sync(pointer self) {
         return;
       }
       self->state.seen = std::move(r->state);
+      restore_runs(self->state.seen, self->state.recollected);
       hear_last_words(self, [self] { looked(self); });
     }));
 }
@@ -275,12 +274,15 @@ void take_start_time(pointer self, const api::object& of) {
 }
 
 /// An eviction or a shutdown that was told is brought to its end, also after a boot.
-void take_disruption(state& s, const api::object& of) {
-  if (s.untouched || s.terminal || s.known.ended)
+void take_recollection(pointer self, const api::object& of) {
+  auto& s = self->state;
+  if (s.untouched)
     return;
-  if (auto status = codec::read_json(api::peek_raw(*of.body, {"status"}).value_or("")))
-    s.known.ended = disruption_in(*status);
-  s.known.disrupted = s.known.ended.has_value();
+  s.recollected = recollect(api::peek_raw(*of.body, {"status"}).value_or(""), self->now());
+  if (s.recollected.disruption && !s.terminal && !s.known.ended) {
+    s.known.ended = s.recollected.disruption;
+    s.known.disrupted = true;
+  }
 }
 
 /// The manager refuses a pod before it says which one: there was nobody yet to have an event.
@@ -313,7 +315,7 @@ void learn(pointer self, const pod_is& m) {
   if (first) {
     kernel::trace::also_caused_by(m.of->cause); // it may come from a list, or have waited for room
     take_start_time(self, *m.of);
-    take_disruption(s, *m.of);
+    take_recollection(self, *m.of);
   }
   auto was_deleted = s.spec.meta.deleted.has_value();
   auto old_grace = s.spec.meta.grace;

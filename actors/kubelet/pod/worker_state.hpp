@@ -4,6 +4,7 @@
 #include "actors/kernel/actor.hpp"
 #include "actors/kubelet/pod/plan.hpp"
 #include "actors/kubelet/pod/probes.hpp"
+#include "actors/kubelet/pod/recollection.hpp"
 #include "actors/kubelet/pod/resize.hpp"
 #include "actors/kubelet/pod/restarts.hpp"
 #include "actors/kubelet/pod/tokens.hpp"
@@ -52,6 +53,7 @@ struct state {
   std::string handler;   // of its RuntimeClass
   runtime::pod_state seen;
   memory known;
+  recollection recollected; // of the first status that this worker saw
   probe_book probes;
   bool gone = false;       // the API has forgotten it, or never knew it
   bool terminal = false;   // it was Succeeded or Failed before we saw it

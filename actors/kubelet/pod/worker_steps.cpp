@@ -106,7 +106,11 @@ void stop_sandboxes(pointer self, step_done then) {
   *open = ids.size() + 1;
   for (const auto& id : ids)
     self->ask(self->state.with->engine, engine::stop_sandbox{id}, runtime_deadline)
-      .then(unless_outdated(self, done));
+      .then(unless_outdated(self, [self, done, id](const result<kernel::done>& r) {
+        if (!r && self->state.noted.insert("FailedKillPod" + id).second)
+          note(self, true, "FailedKillPod", "error killing pod: " + r.error().message);
+        done(r);
+      }));
   done(kernel::done{});
 }
 
@@ -211,7 +215,8 @@ void carry_out(pointer self, const finish_deletion&, step_done then) {
 } // namespace
 
 void perform(pointer self, const step& s, step_done then) {
-  auto begins = std::holds_alternative<run_sandbox>(s) || std::holds_alternative<start_container>(s);
+  auto begins =
+    std::holds_alternative<run_sandbox>(s) || std::holds_alternative<start_container>(s);
   if (begins && lacks_disks(self->state))
     return mount_disks(self, std::move(then));
   if (std::holds_alternative<finish_deletion>(s) && holds_disks(self->state))

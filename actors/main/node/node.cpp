@@ -251,6 +251,8 @@ result<kernel::tree> node::kubelet_tree() {
 
 result<kernel::child> node::network_child() {
   OR_RETURN(network_, network::make_drivers(with_));
+  if (with_.runtime != settings::runtime_kind::simulated) // no pod is being started yet
+    netd::remove_torn_notes(network::podnet_options_of(with_));
   network::network_dependencies d{.services = services_,
                                   .slices = slices_,
                                   .nodes = nodes_,

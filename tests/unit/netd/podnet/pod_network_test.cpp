@@ -90,6 +90,27 @@ std::string address_of(const folder& data, const std::string& id) {
   return text.substr(0, text.find('/'));
 }
 
+TEST_CASE("what a power cut has left of CNI's notes goes; whole ones and the lock stay") {
+  const folder data;
+  remove_torn_notes(options_of(data, "n1")); // there is none of its folders yet
+  const std::vector<std::tuple<std::string, std::string, bool>> rows{
+    {"results/troupe-a-eth0", "", false},
+    {"results/troupe-b-eth0", std::string(900, '\0'), false},
+    {"results/troupe-c-eth0", "{}", true},
+    {"addresses/troupe/10.244.1.2", "", false},
+    {"addresses/troupe/10.244.1.3", "c\r\neth0", true},
+    {"addresses/troupe/lock", "", true}};
+  const std::filesystem::path top{data.path};
+  for (const auto& [name, text, stays] : rows) {
+    std::filesystem::create_directories((top / name).parent_path());
+    std::ofstream(top / name) << text;
+  }
+  remove_torn_notes(options_of(data, "n1"));
+  for (const auto& row : rows)
+    CHECK_MESSAGE(std::filesystem::exists(top / std::get<0>(row)) == std::get<2>(row),
+                  std::get<0>(row));
+}
+
 TEST_CASE("host gateway: routes, kernel settings and the CNI file are set, healed, taken back") {
   if (!is_root())
     return;
