@@ -62,14 +62,17 @@ class Stage(Cluster):
                    SYSTEMD_GENERATOR_PATH="/run/none", SYSTEMD_ENVIRONMENT_GENERATOR_PATH="/run/none")
         until(lambda: "systemd1" in subprocess.getoutput(f"busctl --address={BUS} --acquired"), PATIENCE, "systemd is on the bus")
 
-    def start_containerd(self) -> None:
+    def configure_containerd(self, file: str) -> None:
         """Its defaults with SystemdCgroup, as kubeadm's guide says."""
         text = subprocess.check_output(["containerd", "config", "default"], text=True)
         for old, new in {"SystemdCgroup = false": "SystemdCgroup = true", 'BinaryName = ""': f'BinaryName = "{self.oci}"',
                          "restrict_oom_score_adj = false": "restrict_oom_score_adj = true", "/opt/containerd": "/run/opt",
                          "/opt/cni/bin": "/usr/lib/cni", "/etc/cni/net.d": "/run/net.d"}.items():
             text = text.replace(old, new)
-        Path("/run/containerd.toml").write_text(text)
+        Path(file).write_text(text)
+
+    def start_containerd(self) -> None:
+        self.configure_containerd("/run/containerd.toml")
         self.start("containerd", "containerd", "--config", "/run/containerd.toml")
         self.sets += [f"containerRuntimeEndpoint=unix://{self.socket}", "cniConfDir=/run/net.d"]
         self.load(os.path.join(os.path.dirname(TROUPE), "runtime/image/pause.tar"))
