@@ -84,11 +84,7 @@ class Workload:
 
     def update(self, change: Callable[[Tree], object], below: str = "") -> Tree:
         """Reads, changes and PUTs, again when the controller wrote in between."""
-        def attempt() -> Tree:
-            now = self.a.get(self.path + below)
-            change(now)
-            return dict(self.a.put(self.path + below, now))
-        return dict(until(attempt, PATIENCE, f"{self.path}{below} is updated"))
+        return dict(self.a.update(self.path + below, change))
 
     def read(self, path: str, holds: Callable[[Tree], object], what: str) -> Tree:
         """The answer to a GET, once it is as wanted."""

@@ -30,8 +30,8 @@ def n400_serviceaccount_lifecycle(a):
 
 def n401_serviceaccount_update(a):
     path = f"{a.space}/serviceaccounts"
-    now = a.post(path, {"metadata": {"name": "s"}, "automountServiceAccountToken": False})
-    a.put(f"{path}/s", {**now, "automountServiceAccountToken": True})
+    a.post(path, {"metadata": {"name": "s"}, "automountServiceAccountToken": False})
+    a.update(f"{path}/s", lambda now: now.update(automountServiceAccountToken=True))
     expect(a.get(f"{path}/s")["automountServiceAccountToken"] is True, "a read shows true")
 
 

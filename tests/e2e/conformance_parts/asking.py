@@ -1,5 +1,6 @@
 """What conformance tests ask of the API, and the life that objects of most kinds are led through."""
 import json
+import time
 from urllib.parse import quote
 
 from cluster import expect, until
@@ -41,6 +42,18 @@ class Asking:
     def put(self, path, body):
         return self.ask("PUT", path, body)
 
+    def update(self, path, change):
+        """Reads, changes and PUTs, and returns the answer; anew when a controller wrote in between. Any other refusal fails."""
+        deadline = time.monotonic() + 20
+        while True:
+            now = self.get(path)
+            change(now)
+            code, answer = self.plain.ask("PUT", path, json.dumps(now), "application/json")
+            if code == 200:
+                return answer
+            overtaken = code == 409 and self.get(path)["metadata"]["resourceVersion"] != now["metadata"]["resourceVersion"]
+            expect(overtaken and time.monotonic() < deadline, f"PUT {path}: {code} instead of 200: {str(answer)[:400]}")
+
     def patch(self, path, body, kind=MERGE):
         return self.ask("PATCH", path, body, kind=kind)
 
@@ -70,7 +83,7 @@ class Asking:
         names = {r["name"] for r in self.get(root)["resources"]}
         expect(set(resources) <= names, f"{group_version} serves {set(resources) - names}")
 
-    def eight_verbs(self, collection, body, everywhere=None, at_rest=bool):
+    def eight_verbs(self, collection, body, everywhere=None):
         """create, get, list, watch, update, patch, delete, deletecollection of a kind; `everywhere`: its collection over all namespaces."""
         label = f"test={self.name}"
         start = self.list(collection)["metadata"]["resourceVersion"]
@@ -82,12 +95,10 @@ class Asking:
         names = [n if i == 0 or n != names[0] else f"{n}{i}" for i, n in enumerate(names)]
         first = make(names[0])
         path = f"{collection}/{names[0]}"
-        until(lambda: at_rest(self.get(path)), 20, "no controller writes it any more")
         expect(self.get(path)["metadata"]["uid"] == first["metadata"]["uid"], "the object is read back")
         expect(self.patch(path, {"metadata": {"annotations": {"patched": "yes"}}})["metadata"]["annotations"]["patched"] == "yes", "patched")
-        now = self.get(path)
-        now["metadata"]["annotations"]["updated"] = "yes"
-        expect(self.put(path, now)["metadata"]["annotations"] == {**now["metadata"]["annotations"]}, "updated")
+        updated = self.update(path, lambda now: now["metadata"]["annotations"].update(updated="yes"))
+        expect(updated["metadata"]["annotations"].items() >= {("patched", "yes"), ("updated", "yes")}, "updated")
         for where in {collection, everywhere or collection}:
             expect([o["metadata"]["name"] for o in self.list(where, label)["items"]] == [names[0]], f"found by label in {where}")
         self.delete(path)
@@ -102,7 +113,7 @@ class Asking:
         until(lambda: not self.list(collection, label)["items"], 20, "deletecollection leaves none")
 
     def status_of(self, path, patched, updated):
-        """/status is read, patched and updated; each change is read back, and the spec stays."""
+        """/status is read, patched and updated; each change is in the answer (a controller may undo it at once), and the spec stays."""
         spec = self.get(path).get("spec")
         expect(self.get(path + "/status")["metadata"]["uid"], "the status is read")
 
@@ -110,8 +121,5 @@ class Asking:
             return all(k in tree and (has(tree[k], v) if isinstance(v, dict) else tree[k] == v) for k, v in part.items())
         got = self.patch(path + "/status", {"status": patched})
         expect(has(got["status"], patched), f"patched: {got['status']}")
-        now = self.get(path)
-        now["status"] = {**now.get("status", {}), **updated}
-        self.put(path + "/status", now)
-        got = self.get(path)
+        got = self.update(path + "/status", lambda now: now.setdefault("status", {}).update(updated))
         expect(has(got["status"], updated) and got.get("spec") == spec, f"updated: {got['status']}")

@@ -17,10 +17,9 @@ def n202_controllerrevision(a: Asking) -> None:
         path = f"{revisions}/{first['metadata']['name']}"
         a.patch(path, {"metadata": {"labels": {"patched": "yes"}}})
         metadata = {"name": "second", "labels": first["metadata"]["labels"], "ownerReferences": first["metadata"]["ownerReferences"]}
-        second = a.post(revisions, {"metadata": metadata, "data": first["data"], "revision": 2})
+        a.post(revisions, {"metadata": metadata, "data": first["data"], "revision": 2})
         a.delete(path)
-        second["metadata"]["labels"]["updated"] = "yes"
-        a.put(f"{revisions}/second", second)
+        a.update(f"{revisions}/second", lambda now: now["metadata"]["labels"].update(updated="yes"))
         w.set_image("a:2")
         w.status(updatedNumberScheduled=2)
         a.delete(f"{revisions}?labelSelector=updated%3Dyes")

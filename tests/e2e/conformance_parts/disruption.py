@@ -37,9 +37,7 @@ def n230_block_eviction(a):
 def n231_crud(a):
     path = f"{budgets(a)}/b"
     a.post(budgets(a), {"metadata": {"name": "b"}, "spec": {**PODS, "minAvailable": 1}})
-    now = a.get(path)
-    now["spec"]["minAvailable"] = 2
-    a.put(path, now)
+    a.update(path, lambda now: now["spec"].update(minAvailable=2))
     expect(a.get(path)["spec"]["minAvailable"] == 2, "updated")
     a.patch(path, {"spec": {"minAvailable": "50%"}})
     expect(a.get(path)["spec"]["minAvailable"] == "50%", "patched")
@@ -60,6 +58,5 @@ def n233_status_patch(a):
     until(lambda: a.get(path).get("status", {}).get("observedGeneration") == 1, 20, "the controller has seen it")
     gone = {"disruptedPods": {"gone": "2030-01-01T00:00:00Z"}}
     expect("gone" in a.patch(path + "/status", {"status": gone})["status"]["disruptedPods"], "patched")
-    now = a.get(path)
-    now["status"]["disruptedPods"] = {"other": "2030-01-01T00:00:00Z"}
-    expect("other" in a.put(path + "/status", now)["status"]["disruptedPods"], "updated")
+    got = a.update(path + "/status", lambda now: now["status"].update(disruptedPods={"other": "2030-01-01T00:00:00Z"}))
+    expect("other" in got["status"]["disruptedPods"], "updated")

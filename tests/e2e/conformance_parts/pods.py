@@ -66,7 +66,7 @@ def n37_qos(a: Asking) -> None:
 
 
 def n39_and_40_42_pods(a: Asking) -> None:
-    a.eight_verbs(f"{a.space}/pods", {"spec": SPEC}, "/api/v1/pods", is_running)
+    a.eight_verbs(f"{a.space}/pods", {"spec": SPEC}, "/api/v1/pods")
 
 
 def n44_and_45_status(a: Asking) -> None:

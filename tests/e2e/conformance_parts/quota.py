@@ -37,18 +37,14 @@ def n292_status(a):
     path = f"{a.space}/resourcequotas/q"
     until(lambda: a.get(path)["status"].get("hard") == hard, 10, "status.hard follows the spec")
     expect(a.patch(path + "/status", {"status": {"hard": {"cpu": "1"}}})["status"]["hard"]["cpu"] == "1", "PATCH is kept")
-    now = a.get(path)
-    now["status"]["hard"]["cpu"] = "2"
-    got = a.put(path + "/status", now)
+    got = a.update(path + "/status", lambda now: now["status"]["hard"].update(cpu="2"))
     expect(got["status"]["hard"]["cpu"] == "2" and got["spec"]["hard"] == hard, "PUT is kept, the spec stays")
 
 
 def n293_update_delete(a):
     quota(a, "q", {"cpu": "1", "memory": "500Mi"})
     path = f"{a.space}/resourcequotas/q"
-    now = a.get(path)
-    now["spec"]["hard"] = {"cpu": "2", "memory": "1Gi"}
-    a.put(path, now)
+    a.update(path, lambda now: now["spec"].update(hard={"cpu": "2", "memory": "1Gi"}))
     expect(a.get(path)["spec"]["hard"] == {"cpu": "2", "memory": "1Gi"}, "both are new")
     a.delete(path)
     a.gone(path)
@@ -67,6 +63,7 @@ def n295_pod(a):
     for name, more in (("cpu", {"cpu": "600m", "memory": "100Mi", "ephemeral-storage": "1Gi"}), (device, {**asks, "memory": "1Mi", "ephemeral-storage": "1Gi"})):
         a.refused(403, "exceeded quota", "POST", f"{a.space}/pods", pod("too-much", more, {device: "2"} if name == device else None))
     now = a.get(f"{a.space}/pods/fits")
+    del now["metadata"]["resourceVersion"]  # scheduler and node are writing it
     now["spec"]["containers"][0]["resources"]["requests"]["cpu"] = "100m"
     a.refused(422, "", "PUT", f"{a.space}/pods/fits", now)
     a.delete(f"{a.space}/pods/fits?gracePeriodSeconds=0")

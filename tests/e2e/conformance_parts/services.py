@@ -12,10 +12,10 @@ def n244_status(a):
     path = f"{a.space}/services/s"
     a.post(f"{a.space}/services", {"metadata": {"name": "s"}, "spec": {"type": "LoadBalancer", **PORTS}})
     a.patch(path + "/status", {"status": {"loadBalancer": {"ingress": [{"ip": "203.0.113.1"}]}}})
-    now = a.get(path)
-    expect(now["status"]["loadBalancer"]["ingress"][0]["ip"] == "203.0.113.1", "patched")
-    now["status"]["conditions"] = [{"type": "E2E", "status": "True", "reason": "Test", "message": "updated", "lastTransitionTime": "2030-01-01T00:00:00Z"}]
-    expect(a.put(path + "/status", now)["status"]["conditions"][0]["message"] == "updated", "updated")
+    expect(a.get(path)["status"]["loadBalancer"]["ingress"][0]["ip"] == "203.0.113.1", "patched")
+    conditions = [{"type": "E2E", "status": "True", "reason": "Test", "message": "updated", "lastTransitionTime": "2030-01-01T00:00:00Z"}]
+    got = a.update(path + "/status", lambda now: now["status"].update(conditions=conditions))
+    expect(got["status"]["conditions"][0]["message"] == "updated", "updated")
     a.patch(path, {"metadata": {"labels": {"patched": "yes"}}})
 
 

@@ -46,7 +46,7 @@ def n425_pv_status(a):
 
 
 def n426_pv_lifecycle(a):
-    a.eight_verbs("/api/v1/persistentvolumes", VOLUME, at_rest=available)
+    a.eight_verbs("/api/v1/persistentvolumes", VOLUME)
     a.eight_verbs(f"{a.space}/persistentvolumeclaims", CLAIM, "/api/v1/persistentvolumeclaims")
 
 

@@ -61,8 +61,13 @@ def several(c: Stage) -> None:
     for container, cpu, memory in (("main", 700, 128), ("bare", 400, 80), ("side", 300, 72)):
         kernel_has(c, "several", cpu, memory, container)
     path = "/api/v1/namespaces/default/pods/several"
-    now = json.loads(c.kubectl("get", "--raw", f"{path}/resize"))
-    same(now, json.loads(c.kubectl("get", "--raw", path)))
+
+    def whole() -> Tree:
+        read: Tree = json.loads(c.kubectl("get", "--raw", f"{path}/resize"))
+        same(read, json.loads(c.kubectl("get", "--raw", path)))
+        return read
+    now = until(whole, PATIENCE, "the subresource is the pod")
+    del now["metadata"]["resourceVersion"]  # the node may write its status meanwhile
     now["spec"]["containers"][0]["resources"]["requests"]["cpu"] = "1m"
     c.kubectl("replace", "--raw", f"{path}/resize", "-f", "-", stdin=json.dumps(now))
     same(resized(c, "several")["main"], 0)
