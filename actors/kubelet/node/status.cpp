@@ -272,6 +272,8 @@ bool differs(const json& a, const json& b) {
     if (status.is_object() && status.contains("conditions"))
       for (auto& condition : status["conditions"])
         condition.erase("lastHeartbeatTime");
+    if (status.is_object() && status.value("images", json::array()).empty())
+      status.erase("images"); // the API keeps no empty list
     return status;
   };
   auto after = a;

@@ -234,6 +234,11 @@ TEST_CASE("node: not Ready says why, and only turns change the status") {
   CHECK(differs(first, second));
   auto third = node_status(settings, reading, second, epoch + 1h);
   CHECK_FALSE(differs(second, third));
+  auto stored = second;
+  REQUIRE(stored.erase("images") == 1); // empty
+  CHECK_FALSE(differs(stored, third));
+  stored["images"] = json::parse(R"([{"names":["gone"]}])");
+  CHECK(differs(stored, third));
   CHECK(condition(third, "Ready", "lastTransitionTime") == api::format_time(epoch + 1s));
   CHECK(condition(third, "Ready", "message") == "kubelet is posting ready status");
   reading.machine.bridges_filtered = false;
