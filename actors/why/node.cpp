@@ -50,9 +50,11 @@ std::optional<finding> node_silent(const facts& f, const json& o) {
   if (ready_status(o) != "Unknown")
     return std::nullopt;
   const auto* c = condition(o, "Ready");
+  auto heard = time(*c, {"lastHeartbeatTime"}); // minutes old on a healthy node
+  if (const auto* lease = find(f, "leases", "kube-node-lease", name_of(o)))
+    heard = std::max(heard, time(*lease, {"spec", "renewTime"}));
   finding out{
-    .says = "is not ready: its kubelet has been silent for "
-            + span(f, time(*c, {"lastHeartbeatTime"}))
+    .says = "is not ready: its kubelet has been silent for " + span(f, heard)
             + ": the machine, its network or the process is down",
     .evidence = {said(f, *c)},
     .change = {"see whether the machine runs and reaches the masters; start `troupe node` there",

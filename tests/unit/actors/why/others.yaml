@@ -123,7 +123,7 @@
   - {kind: Lease, name: n1, ns: kube-node-lease, spec: {renewTime: "2026-01-01T11:58:30.000000Z"}}
   - {kind: Pod, name: a, spec: {nodeName: n1}, status: {phase: Running}}
   situation: node-silent
-  says: [renewed its lease last 90s ago, 1 pod on it]
+  says: [silent for 90s, renewed its lease last 90s ago, 1 pod on it]
 - rule: a node's runtime is down
   why: node/n1
   objects: [{kind: Node, name: n1, conditions: {Ready: [False, KubeletNotReady,
