@@ -39,6 +39,20 @@ TEST_CASE("kubelet: TERM comes first, also when a pod is deleted by force") {
   }
 }
 
+TEST_CASE("kubelet: a sandbox that cannot be stopped is told of, and stopped later") {
+  node n({.sandbox_stop = 5s});
+  n.create("p", plain);
+  REQUIRE(n.until([&] { return n.phase("p") == "Running"; }));
+  n.api->remove_pod("p", 30, n.world.now());
+  n.world.advance(2s);
+  CHECK_FALSE(n.told("FailedKillPod"));
+  (*n.runtime)->set_away(true);
+  CHECK(n.until([&] { return n.told("FailedKillPod"); }));
+  (*n.runtime)->set_away(false);
+  n.world.advance(2min);
+  CHECK(n.inventory() == runtime::inventory{});
+}
+
 TEST_CASE("kubelet: a deletion does not wait for the step under way") {
   struct row {
     const char* what;
