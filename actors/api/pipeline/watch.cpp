@@ -3,11 +3,15 @@
 #include "actors/api/pipeline/answer.hpp"
 #include "actors/api/pipeline/conversion.hpp"
 #include "actors/api/pipeline/definitions.hpp"
+#include "actors/api/pipeline/keys.hpp"
 #include "actors/api/pipeline/list.hpp"
+#include "config/api/peek.hpp"
 #include "config/codec/protobuf.hpp"
 #include "config/schema/sharing.hpp"
 
 #include <nlohmann/json.hpp>
+
+#include <cstring>
 
 namespace troupe::pipeline {
 namespace {
@@ -39,6 +43,23 @@ bool selects(const watch_plan& plan, const api::object& o) {
     return true;
   return plan.fields.matches(*in_version(o.body, *plan.of, is_outdated(plan, o)), plan.of->group,
                              plan.of->plural, own_fields(*plan.of));
+}
+
+/// The node that a watch of pods is held to, if its name stands in JSON as it is.
+std::string node_selected(const watch_plan& plan) {
+  const auto* node = plan.fields.required("spec.nodeName");
+  auto plain =
+    node && node->find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-") == node->npos;
+  return plain && plan.of->group.empty() && plan.of->plural == "pods" ? *node : std::string{};
+}
+
+std::string node_of(const api::object_ptr& pod) {
+  return pod ? api::peek_text(*pod->body, {"spec", "nodeName"}) : std::string{};
+}
+
+/// False: it is not selected. Much faster than reading it.
+bool may_be_on_node(const watch_plan& plan, std::string_view body) {
+  return memmem(body.data(), body.size(), plan.node.data(), plan.node.size()) != nullptr;
 }
 
 api::object_ptr at_version(const api::object_ptr& o, revision version) {
@@ -88,10 +109,17 @@ result<seen_change> see(const store::change& c) {
   OR_RETURN(out.before, read(c.before));
   out.now_under = c.now ? veil_of(c.now->value) : veil::none;
   out.before_under = c.before ? veil_of(c.before->value) : veil::none;
+  static const auto pods = prefix_of("", "pods");
+  if (out.key.starts_with(pods)) {
+    out.now_on = node_of(out.now);
+    out.before_on = node_of(out.before);
+  }
   return out;
 }
 
 std::optional<api::event> event_of(const seen_change& c, const watch_plan& plan) {
+  if (!plan.node.empty() && plan.node != c.now_on && plan.node != c.before_on)
+    return std::nullopt;
   if (c.at <= plan.start || !plan.wants(c.key))
     return std::nullopt;
   auto is = c.now && c.now_under <= plan.sight && selects(plan, *c.now);
@@ -114,7 +142,10 @@ bool initial_events(const store::view& view, const watch_plan& plan, std::string
       more = true;
       return false;
     }
-    if (auto o = read(record); o && *o && selects(plan, **o) && veil_of(record->value) <= plan.sight)
+    if (!may_be_on_node(plan, record->value))
+      return true;
+    if (auto o = read(record);
+        o && *o && selects(plan, **o) && veil_of(record->value) <= plan.sight)
       emit({.what = kind::added, .of = std::move(*o), .why = {}});
     return true;
   };
@@ -173,6 +204,7 @@ result<step> plan_watch(context& c) {
                   .answer = c.request.answer};
   plan.sight = sight_of(c.request);
   plan.converted = after_webhook(c, plan.fields);
+  plan.node = node_selected(plan);
   const auto* name = plan.fields.required("metadata.name");
   auto single = c.request.name.empty() ? (name ? *name : std::string{}) : c.request.name;
   if (!single.empty() && (!c.of.namespaced || !c.request.ns.empty())) {

@@ -19,7 +19,7 @@ struct watch_plan {
   schema::catalog_ptr held; // keeps `of` alive; null for built-in kinds
   const schema::resource* of = nullptr;
   revision definition{}; // of a custom kind: its definition's version when the watch began
-  std::string prefix; // of the keys, ends with '/', or one whole key when `single`
+  std::string prefix;    // of the keys, ends with '/', or one whole key when `single`
   bool single = false;
   api::label_selector labels;
   api::field_selector fields;
@@ -32,6 +32,8 @@ struct watch_plan {
   veil sight = veil::none; // of objects that wait for initializers
   /// Its objects go through a conversion webhook, and are then selected by these.
   std::optional<api::field_selector> converted{};
+  /// It selects pods of this node only; empty: others too. Thousands of these see every change.
+  std::string node{};
 
   bool wants(std::string_view key) const {
     return single ? key == prefix : key.substr(0, prefix.size()) == prefix;
@@ -47,6 +49,8 @@ struct seen_change {
   bool last = true;
   veil now_under = veil::none;
   veil before_under = veil::none;
+  std::string now_on{}; // the node of a pod; empty: none
+  std::string before_on{};
 };
 /// Fails on a record that is not an object.
 result<seen_change> see(const store::change& c);

@@ -143,11 +143,9 @@ void find_feed(pointer self, const stream_ptr& st, std::function<void(result<voi
     });
 }
 
-bool time_is_up(pointer self, const stream& st) { return st.until && self->now() >= *st.until; }
-
 /// Makes events of what its feed has, about as many as one answer takes. A bookmark when it has all
 /// and it is time for one, and with the end of the watch's time: the client goes on from there.
-void read(pointer self, stream& st) {
+void read(stream& st, instant now) {
   auto whole = st.of->news.read(st.place, [&st](const pipeline::seen_change& c) {
     if (auto e = pipeline::event_of(c, st.plan)) {
       if (st.convert && e->what == api::event::kind::modified && !st.plan.converted->everything())
@@ -156,13 +154,13 @@ void read(pointer self, stream& st) {
     }
     return st.ready.size() < max_batch;
   });
-  auto last = time_is_up(self, st);
+  auto last = st.until && now >= *st.until;
   auto news = st.place.at.after > st.bookmarked;
-  auto due = last || (news && self->now() - st.last_bookmark >= bookmark_every);
+  auto due = last || (news && now - st.last_bookmark >= bookmark_every);
   if (!whole || !st.plan.bookmarks || !due)
     return;
   st.bookmarked = st.place.at.after;
-  st.last_bookmark = self->now();
+  st.last_bookmark = now;
   st.ready.push_back(pipeline::bookmark(st.bookmarked));
 }
 
@@ -170,10 +168,11 @@ void read(pointer self, stream& st) {
 bool tell_readers(pointer self, shared_feed& f) {
   bool waiting = false;
   auto least = f.news.end();
+  auto now = self->now();
   for (const auto& [id, st] : f.readers) {
     if (st->asked.open()) {
-      read(self, *st);
-      serve(*st, self->now() - st->last_asked >= client::heartbeat / 2);
+      read(*st, now);
+      serve(*st, now - st->last_asked >= client::heartbeat / 2);
     }
     waiting = waiting || st->asked.open();
     least = std::min(least, st->place.next);
@@ -211,7 +210,7 @@ void go_on(pointer self, const stream_ptr& st) {
   if (st->ended || !st->of || !st->ready.empty())
     return serve(*st, false);
   if (st->of->news.has(st->place)) {
-    read(self, *st);
+    read(*st, self->now());
     serve(*st, false);
     if (st->asked.open())
       pull_hub(self, st->of);
@@ -231,7 +230,7 @@ void end_of_time(pointer self, const stream_ptr& st) {
   if (st->ended)
     return;
   if (st->asked.open() && st->of)
-    read(self, *st);
+    read(*st, self->now());
   st->ended = true;
   serve(*st, false);
 }

@@ -167,6 +167,43 @@ std::vector<std::string> events(const api_world& w, const watch_plan& plan) {
   return out;
 }
 
+TEST_CASE("watch: the pods of one node, at first and as they are bound") {
+  api_world w;
+  auto make = [&](const char* name, const char* node) {
+    json spec{{"nodeName", node}, {"containers", json::array({{{"name", "c"}, {"image", "n1"}}})}};
+    REQUIRE(
+      w.post("", "v1", "pods", "default", {{"metadata", {{"name", name}}}, {"spec", spec}}).code
+      == 201);
+  };
+  make("here", "n1");
+  make("longer", "n10");
+  make("unbound", "");
+  auto r = api_world::request(verb::watch, "", "v1", "pods", "default");
+  r.options.field_selector = "spec.nodeName=n1";
+  auto of_n1 = plan_of(w, r);
+  r.options.field_selector = "spec.nodeName=";
+  auto of_none = plan_of(w, r);
+  r.options.field_selector = "spec.nodeName!=n1";
+  auto of_others = plan_of(w, r);
+  std::string from;
+  std::string first;
+  initial_events(*w.store.view(), of_n1, from, 100,
+                 [&](const auto& e) { first += e.of->meta.name; });
+  CHECK(first == "here");
+  auto binding = api_world::request(verb::create, "", "v1", "pods", "default");
+  binding.name = "unbound";
+  binding.subresource = "binding";
+  binding.body = R"({"metadata":{"name":"unbound"},"target":{"kind":"Node","name":"n1"}})";
+  REQUIRE(w.run(binding).code == 201);
+  make("elsewhere", "n2");
+  w.patch("", "v1", "pods", "default", "here", patch_type::merge,
+          {{"metadata", {{"labels", {{"a", "b"}}}}}});
+  using lines = std::vector<std::string>;
+  CHECK(events(w, of_n1) == lines{"ADDED unbound", "MODIFIED here"});
+  CHECK(events(w, of_none) == lines{"DELETED unbound"});
+  CHECK(events(w, of_others) == lines{"DELETED unbound", "ADDED elsewhere"});
+}
+
 TEST_CASE("watch: selectors turn changes into arrivals and departures") {
   api_world w;
   auto r = api_world::request(verb::watch, "", "v1", "configmaps", "default");
