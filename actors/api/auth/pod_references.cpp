@@ -6,7 +6,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include <array>
+#include <unordered_map>
+#include <utility>
 
 namespace troupe::authz {
 namespace {
@@ -91,11 +92,47 @@ bool justifies(const store::record_ptr& pod, const wish& w) {
          && refers_to({{"metadata", {{"name", name}}}, {"spec", std::move(*spec)}}, w.what, w.name);
 }
 
-/// The name of the pod that justified such a wish last. It only says where to look first.
-std::string& likely_pod(text ns, const wish& w) {
-  thread_local std::array<std::string, 1024> names;
-  std::hash<text> hash;
-  return names[((hash(w.node) * 31 + hash(ns)) * 31 + hash(w.name)) % names.size()];
+/// Where to look first, never more: nodes repeat their wishes every few seconds, and a search reads
+/// all pods of a namespace. Keys are hashes.
+struct hints {
+  std::unordered_map<std::size_t, std::string> pods; // by node, namespace and the wish's name
+  std::unordered_map<std::size_t, revision> noted;   // by namespace: its pods up to here
+
+  /// With an empty `name`: any pod of that node there.
+  std::string& pod(text node, text ns, text name) {
+    const std::hash<text> hash;
+    return pods[(hash(node) * 31 + hash(ns)) * 31 + hash(name)];
+  }
+};
+
+hints& hints_of_thread() {
+  constexpr std::size_t most = 1U << 18U; // of about 100 bytes; then all are forgotten
+  thread_local hints all;
+  if (all.pods.size() >= most)
+    all = {};
+  return all;
+}
+
+/// Notes the nodes of all pods that changed since the last time: one walk serves a whole rollout.
+void catch_up(hints& known, const store::view& view, text ns, const std::string& pods) {
+  auto before = std::exchange(known.noted[std::hash<text>{}(ns)], view.at());
+  view.scan({.prefix = pods, .from = {}, .limit = 0}, [&](const store::record_ptr& pod) {
+    if (pod->modified > before)
+      known.pod(api::peek_text(pod->value, {"spec", "nodeName"}), ns, {}) =
+        text{pod->key}.substr(pods.size());
+    return true;
+  });
+}
+
+/// The name of the first pod below `pods` that justifies it; empty: none.
+std::string search(const store::view& view, const std::string& pods, const wish& w) {
+  std::string out;
+  view.scan({.prefix = pods, .from = {}, .limit = 0}, [&](const store::record_ptr& pod) {
+    if (justifies(pod, w))
+      out = text{pod->key}.substr(pods.size());
+    return out.empty();
+  });
+  return out;
 }
 
 } // namespace
@@ -125,17 +162,16 @@ bool refers_to(const json& pod, reference what, text name) {
 bool pods_refer(const store::view& view, text node, text ns, reference what, text name) {
   wish w{.node = node, .what = what, .name = name};
   auto pods = "/registry/core/pods/" + std::string{ns} + "/";
-  auto& likely = likely_pod(ns, w);
-  if (justifies(view.get(pods + likely), w))
+  auto& known = hints_of_thread();
+  auto will_do = [&](const std::string& pod) { return justifies(view.get(pods + pod), w); };
+  auto& last = known.pod(node, ns, name);
+  if (will_do(last))
     return true;
-  auto found = false;
-  view.scan({.prefix = pods, .from = {}, .limit = 0}, [&](const store::record_ptr& pod) {
-    found = justifies(pod, w);
-    if (found)
-      likely = text{pod->key}.substr(pods.size());
-    return !found;
-  });
-  return found;
+  const auto& any = known.pod(node, ns, {});
+  if (!will_do(any))
+    catch_up(known, view, ns, pods);
+  last = will_do(any) ? any : search(view, pods, w);
+  return !last.empty();
 }
 
 } // namespace troupe::authz

@@ -1,7 +1,11 @@
 #include "actors/api/auth/authorize.hpp"
+#include "config/base/random.hpp"
 #include "tests/support/memory_store.hpp"
 
 #include <doctest/doctest.h>
+
+#include <algorithm>
+#include <map>
 
 namespace troupe::authz {
 namespace {
@@ -138,6 +142,33 @@ TEST_CASE("authorization: a node watches its own pods only") {
   CHECK(!authorize(r, *view));
   r.options.field_selector = "spec.nodeName!=n1";
   CHECK(!authorize(r, *view));
+}
+
+TEST_CASE(
+  "authorization: a node's right to a Secret comes and goes with the pods, whatever it had") {
+  support::memory_store s;
+  random_source random{7};
+  std::map<std::string, std::pair<std::string, std::string>> pods; // node and Secret, by name
+  auto one_of = [&](const char* prefix) { return prefix + std::to_string(random.below(4)); };
+  for (int round = 0; round < 500; ++round) {
+    auto name = one_of("p") + one_of("-");
+    auto key = "/registry/core/pods/default/" + name;
+    if (random.chance(1, 2)) {
+      const auto& [node, secret] = pods[name] = {one_of("n"), one_of("s")};
+      auto value = R"({"metadata":{},"spec":{"nodeName":")" + node;
+      value += R"(","imagePullSecrets":[{"name":")" + secret + R"("}]}})";
+      s.apply(
+        {.when = {}, .then = {{.what = store::operation::kind::put, .key = key, .value = value}}});
+    } else if (pods.erase(name) > 0) {
+      s.apply(
+        {.when = {}, .then = {{.what = store::operation::kind::erase, .key = key, .value = {}}}});
+    }
+    const std::pair wish{one_of("n"), one_of("s")};
+    auto r = asks(("system:node:" + wish.first).c_str(), "system:nodes", verb::get, "secrets",
+                  "default", wish.second.c_str());
+    CHECK(authorize(r, *s.view()).has_value()
+          == std::ranges::any_of(pods, [&](const auto& p) { return p.second == wish; }));
+  }
 }
 
 TEST_CASE("authorization: a node's own refusals say why") {
