@@ -34,8 +34,8 @@ void services_of_pod(const cache& c, const api::object& pod, keys& out) {
 
 /// Services with a pod on one of the nodes.
 void touched(const cache& c, const std::set<std::string>& nodes, keys& due) {
-  for (const auto& o : c.all(of::pods))
-    if (auto p = c.shared_view<views::pod>(of::pods, o); p && nodes.contains(p->node))
+  for (const auto& node : nodes)
+    for (const auto& o : c.pods_on(node))
       services_of_pod(c, *o, due);
 }
 

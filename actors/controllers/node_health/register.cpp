@@ -49,7 +49,7 @@ void concerns(const cache& c, const control::resource& of, const api::object_ptr
 void look_round(memory& m, const health_settings& limits, const cache& c, instant now, keys& due) {
   std::map<std::string, zones::count> all;
   for (const auto& o : c.all(of::nodes)) {
-    auto n = c.view<views::node>(of::nodes, o);
+    auto n = c.shared_view<views::node>(of::nodes, o);
     if (!n)
       continue;
     const auto& name = o->meta.name;
@@ -64,14 +64,6 @@ void look_round(memory& m, const health_settings& limits, const cache& c, instan
       due.insert(name);
   }
   m.rates.set(all);
-}
-
-std::vector<views::pod> pods_on(const cache& c, const std::string& node) {
-  std::vector<views::pod> out;
-  for (const auto& o : c.all(of::pods))
-    if (auto p = c.view<views::pod>(of::pods, o); p && p->node == node)
-      out.push_back(std::move(*p));
-  return out;
 }
 
 } // namespace
@@ -107,7 +99,7 @@ registration node_health_controller(const dependencies& with) {
                     .limits = limits};
     if (is_ready(o.node) && o.silent_for <= limits.grace)
       return plan_node(o);
-    o.pods = pods_on(c, name);
+    o.pods = c.views<views::pod>(of::pods, c.pods_on(name));
     bool out_already = std::any_of(o.node.taints.begin(), o.node.taints.end(), [](const auto& t) {
       return t.effect == "NoExecute" && t.key.starts_with("node.kubernetes.io/");
     });

@@ -1,5 +1,6 @@
 #include "actors/controllers/node_ipam/plan.hpp"
 #include "actors/controllers/registrations.hpp"
+#include "config/api/peek.hpp"
 #include "config/settings/master.hpp"
 
 namespace troupe::control {
@@ -12,7 +13,8 @@ registration node_ipam_controller(const dependencies& with) {
   out.concerns = [allocates = with.settings->allocate_node_cidrs](
                    const cache&, const resource&, const api::object_ptr& now,
                    const api::object_ptr&, keys& due) {
-    if (now && allocates)
+    // One that has a subnet keeps it; one that is gone leaves it to another.
+    if (allocates && (!now || api::peek_text(*now->body, {"spec", "podCIDR"}).empty()))
       due.insert("nodes");
   };
   out.plan = [net = with.settings->net](const cache& c, const std::string&, const moment&) {

@@ -21,8 +21,8 @@ bool is_off(const views::node& n) {
 std::set<std::string> held_volumes(const cache& c, const std::string& node) {
   using namespace volume_protection;
   std::set<std::string> out;
-  for (const auto& o : c.all(of::pods))
-    if (auto p = c.shared_view<views::pod>(of::pods, o); p && p->node == node && p->active())
+  for (const auto& o : c.pods_on(node))
+    if (auto p = c.shared_view<views::pod>(of::pods, o); p && p->active())
       for (const auto& claim : claims_of(*o))
         if (auto found = c.get(claims, o->meta.ns, claim))
           out.insert(api::peek_text(*found->body, {"spec", "volumeName"}));

@@ -1,5 +1,7 @@
 #include "actors/controllers/shell/cache.hpp"
 
+#include "config/api/peek.hpp"
+
 #include <algorithm>
 
 namespace troupe::control {
@@ -23,20 +25,29 @@ std::pair<std::string, std::string> parts_of(const std::string& key) {
   return {key.substr(0, slash), key.substr(slash + 1)};
 }
 
-void cache::index(kind& k, std::string_view key, const api::object& o, const entry* e) {
-  const auto* owner = o.meta.controller();
-  auto& by = owner == nullptr ? k.orphans : k.owned;
-  const auto& of = owner == nullptr ? o.meta.ns : owner->uid;
+void cache::file(groups& by, const std::string& under, std::string_view key, const entry* e) {
   if (e != nullptr) {
-    by[of].emplace(key, e);
+    by[under].emplace(key, e);
     return;
   }
-  auto at = by.find(of);
+  auto at = by.find(under);
   if (at == by.end())
     return;
   at->second.erase(key);
   if (at->second.empty())
     by.erase(at);
+}
+
+void cache::index(kind& k, std::string_view key, const api::object& o, const entry* e) {
+  const auto* owner = o.meta.controller();
+  file(owner == nullptr ? k.orphans : k.owned, owner == nullptr ? o.meta.ns : owner->uid, key, e);
+}
+
+void cache::bind(const kind& k, std::string_view key, const api::object& o, const entry* e) {
+  if (!k.bound)
+    return;
+  if (auto node = api::peek_text(*o.body, {"spec", "nodeName"}); !node.empty())
+    file(*k.bound, node, key, e);
 }
 
 void cache::put(const resource& of, const api::object_ptr& o, const change& tell) {
@@ -53,6 +64,9 @@ void cache::put(const resource& of, const api::object_ptr& o, const change& tell
     index(k->second, key, *before, nullptr);
   if (moves || !before)
     index(k->second, key, *o, &e);
+  if (before)
+    bind(k->second, key, *before, nullptr);
+  bind(k->second, key, *o, &e);
   tell(of, o, before);
 }
 
@@ -66,6 +80,7 @@ void cache::gone(const resource& of, const std::string& ns, const std::string& n
     return;
   auto before = at->second.object;
   index(k->second, at->first, *before, nullptr);
+  bind(k->second, at->first, *before, nullptr);
   k->second.objects.erase(at);
   tell(of, nullptr, before);
 }
@@ -126,6 +141,20 @@ std::vector<api::object_ptr> cache::in(const resource& of, const std::string& ns
        at != k->second.objects.end() && at->first.starts_with(prefix); ++at)
     out.push_back(at->second.object);
   return out;
+}
+
+std::vector<api::object_ptr> cache::pods_on(const std::string& node) const {
+  auto k = kinds_.find(of::pods);
+  if (k == kinds_.end())
+    return {};
+  auto& bound = k->second.bound;
+  if (!bound) {
+    bound.emplace();
+    for (const auto& [key, e] : k->second.objects)
+      bind(k->second, key, *e.object, &e);
+  }
+  auto at = bound->find(node);
+  return at == bound->end() ? std::vector<api::object_ptr>{} : objects_of(at->second);
 }
 
 const cache::group& cache::members(const resource& of, groups kind::*by,

@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <set>
 
 namespace troupe::control {
@@ -41,6 +42,8 @@ public:
   std::vector<api::object_ptr> owned(const resource& of, const std::string& uid) const;
   /// Controlled by nobody: who might be adopted.
   std::vector<api::object_ptr> orphans(const resource& of, const std::string& ns) const;
+  /// Bound to this node, which is not empty.
+  std::vector<api::object_ptr> pods_on(const std::string& node) const;
 
   /// The view of one object; null: there is none, or it is unreadable.
   template <class View>
@@ -89,6 +92,7 @@ private:
     std::map<std::string, entry> objects; // "namespace/name"
     groups owned;                         // by controller's uid
     groups orphans;                       // by namespace
+    mutable std::optional<groups> bound;  // pods by node, from the first question on
   };
 
   template <class View> static std::shared_ptr<const View> view_of(const entry& e) {
@@ -101,6 +105,9 @@ private:
   const entry* entry_of(const resource& of, const api::object& o) const;
   /// Enters `e` into the group of `o`; null: takes `key` out of it.
   static void index(kind& k, std::string_view key, const api::object& o, const entry* e);
+  /// Likewise by node.
+  static void bind(const kind& k, std::string_view key, const api::object& o, const entry* e);
+  static void file(groups& by, const std::string& under, std::string_view key, const entry* e);
   const group& members(const resource& of, groups kind::*by, const std::string& which) const;
   static std::vector<api::object_ptr> objects_of(const group& some);
 

@@ -39,9 +39,8 @@ void concerns(const cache& c, const control::resource& of, const api::object_ptr
   auto old = before ? views::node::from(*before) : result<views::node>{failure{}};
   if (taints.empty() || (old && evicting(*old) == taints))
     return;
-  for (const auto& o : c.all(of::pods))
-    if (node_of(*o) == now->meta.name)
-      due.insert(control::key_of(o->meta));
+  for (const auto& o : c.pods_on(now->meta.name))
+    due.insert(control::key_of(o->meta));
 }
 
 } // namespace

@@ -36,6 +36,13 @@ public:
     });
     return out;
   }
+  keys gone(const resource& of, const std::string& name) {
+    keys out;
+    known_.gone(of, "", name, [&](const resource& r, const auto& now, const auto& before) {
+      runs_.concerns(known_, r, now, before, out);
+    });
+    return out;
+  }
   keys tick(instant now) {
     keys out;
     runs_.tick(known_, now, out);
@@ -102,6 +109,14 @@ TEST_CASE("node health: the pods of a lost zone move at the rate of their zone")
   CHECK_FALSE(evicts("a2", 5s));
   CHECK(evicts("a2", 10s));
   CHECK(evicts("b2", 10s));
+}
+
+TEST_CASE("node ipam: reports of a node that has a subnet are no work; its going is") {
+  seat s{node_ipam_controller};
+  auto n = node("n", "True");
+  n["spec"]["podCIDR"] = "10.244.0.0/24";
+  CHECK(s.put(of::nodes, n).empty());
+  CHECK(s.gone(of::nodes, "n") == keys{"nodes"});
 }
 
 TEST_CASE("node ipam: nodes get subnets, unless somebody else gives them") {

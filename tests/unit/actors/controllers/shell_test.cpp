@@ -117,6 +117,36 @@ TEST_CASE("cache: finds objects by name, namespace, owner and lack of one") {
   CHECK(c.owned(of::pods, "o").empty());
 }
 
+TEST_CASE("cache: finds the pods of a node, whenever it is first asked") {
+  cache c{{of::pods}};
+  auto ignore = [](const resource&, const api::object_ptr&, const api::object_ptr&) {};
+  std::uint64_t version = 0;
+  auto put = [&](const char* name, const char* node) {
+    json tree{{"apiVersion", "v1"},
+              {"kind", "Pod"},
+              {"metadata", {{"name", name}, {"namespace", "d"}}},
+              {"spec", {{"nodeName", node}}}};
+    auto read = api::parse_object(share(api::encode(tree)), revision{++version});
+    c.put(of::pods, std::make_shared<const api::object>(read.value()), ignore);
+  };
+  put("a", "n1");
+  put("b", "");
+  put("c", "n2");
+  CHECK(names(c.pods_on("n1")) == "a ");
+  put("b", "n1"); // bound
+  put("a", "n1"); // changed
+  CHECK(names(c.pods_on("n1")) == "a b ");
+  CHECK(c.pods_on("n1").front()->meta.version == revision{version});
+  put("a", "n2"); // another of that name, after a gap in the watch
+  CHECK(names(c.pods_on("n1")) == "b ");
+  CHECK(names(c.pods_on("n2")) == "a c ");
+  c.gone(of::pods, "d", "c", ignore);
+  CHECK(names(c.pods_on("n2")) == "a ");
+  c.whole(of::pods, {}, ignore);
+  CHECK(c.pods_on("n1").empty());
+  CHECK(cache{{of::nodes}}.pods_on("n1").empty());
+}
+
 TEST_CASE("cache: a view belongs to the version it was read from") {
   cache c{{of::pods}};
   auto ignore = [](const resource&, const api::object_ptr&, const api::object_ptr&) {};
