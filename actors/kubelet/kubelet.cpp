@@ -120,7 +120,8 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
                         .log_root = out.facts->log_root,
                         .log_bytes = with.log_bytes,
                         .log_files = with.log_files,
-                        .log_period = with.log_period};
+                        .log_period = with.log_period,
+                        .hurry = with.hurry};
   recorder_settings records{.api = with.api, .node = with.node.name};
 
   using kernel::place;
@@ -156,7 +157,8 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
     kernel::stable<mounting::mounter_actor> mounter(process);
     workers->mounter = mounter;
     workers->disk_driver = with.disk_driver;
-    mounting::settings mounts{with.node.name, with.api, out.recorder, with.disk_driver, with.mounts};
+    mounting::settings mounts{with.node.name, with.api, out.recorder, with.disk_driver,
+                              with.mounts};
     out.tree.children.insert(out.tree.children.end() - 1, disks_child(process, mounts, mounter));
   }
   return out;

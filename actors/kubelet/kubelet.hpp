@@ -32,6 +32,7 @@ struct settings {
   std::string cluster_dns;                  // the address pods ask; empty: the node's own
   std::string cluster_domain = "cluster.local";
   duration status_update = 10s;
+  duration hurry = 100ms; // between looks until the node is Ready for the first time
   duration status_report = 5min;
   duration lease_duration = 40s;
   duration resync = 60s;

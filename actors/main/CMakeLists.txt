@@ -1,5 +1,5 @@
 troupe_module(actors_main_up
-  SOURCES up/layout.cpp up/state.cpp up/files.cpp up/control.cpp up/supervise.cpp
+  SOURCES up/layout.cpp up/state.cpp up/files.cpp up/control.cpp up/supervise.cpp up/hollow_names.cpp
   USES actors_kernel config_settings config_pki config_kubeconfig netd_host runtime_host
   LINKS nlohmann_json::nlohmann_json)
 
@@ -27,7 +27,7 @@ troupe_module(actors_main
           master/master_edge.cpp master/master_pages.cpp master/master_tls.cpp
           master/why_page.cpp master/trace_export.cpp process/trace_spans.cpp process/trace_collector.cpp
           commands/processes.cpp commands/cluster.cpp commands/inspect.cpp commands/up_down.cpp commands/readiness.cpp
-          node/node_kubelet.cpp node/node_runtime.cpp node/node_wishes.cpp
+          node/node_kubelet.cpp node/node_runtime.cpp node/node_wishes.cpp node/hollow.cpp
           commands/trace.cpp commands/trace_view.cpp commands/why.cpp commands/image.cpp commands/token.cpp
           commands/top.cpp commands/debug.cpp commands/replay.cpp commands/console.cpp commands/own_access.cpp
           commands/member.cpp commands/snapshot.cpp commands/recover.cpp commands/kube_apiserver.cpp commands/preflight.cpp

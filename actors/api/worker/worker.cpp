@@ -14,13 +14,17 @@ namespace {
 
 constexpr duration tidy_every = 10s;
 
-/// What comes over a link speaks as its peer and carries no fence.
+/// What comes over a link speaks as its peer and carries no fence. A node may ask to be taken for
+/// one of its hollow nodes; RBAC decides that like any impersonation (docs/adr/0031).
 void stamp(pointer self, api::request& r) {
   auto peer = kernel::current_peer(*self);
   if (!peer)
     return;
   r.fence.reset();
   r.shown = {};
+  if (peer->role == kernel::role::node
+      && r.from.name.starts_with("system:node:" + peer->name + "-"))
+    r.shown.as = api::user{.name = r.from.name, .groups = {"system:nodes"}, .uid = {}};
   r.from = peer->role == kernel::role::node
              ? api::user{.name = "system:node:" + peer->name,
                          .groups = {"system:nodes", "system:authenticated"},

@@ -1,5 +1,6 @@
 #include "actors/main/commands/readiness.hpp"
 
+#include "actors/main/up/hollow_names.hpp"
 #include "config/bootstrap/flow.hpp"
 
 #include <nlohmann/json.hpp>
@@ -31,7 +32,7 @@ result<void> readiness::check_master(const up::process_state& master) {
 
 result<void> readiness::check_nodes() {
   using nlohmann::json;
-  auto nodes = cluster_->api("/api/v1/nodes", 1s);
+  auto nodes = cluster_->api(std::string{"/api/v1/nodes?labelSelector=!"} + up::hollow_label, 1s);
   if (!nodes)
     return failure{.message = "the API: " + nodes.error().message};
   std::set<std::string> ready;
@@ -42,6 +43,23 @@ result<void> readiness::check_nodes() {
   for (const auto& n : layout_.nodes)
     if (!ready.contains(n.name))
       return failure{.message = n.name + " is not ready"};
+  return {};
+}
+
+result<void> readiness::allow_hollow_nodes() {
+  auto make = [this](const char* resource, std::string body) -> result<void> {
+    auto made = cluster_->api_post(std::string{"/apis/rbac.authorization.k8s.io/v1/"} + resource,
+                                   std::move(body), 10s);
+    if (made || made.error().reason == reason_of(409)) // it is there
+      return {};
+    return failure{.message = "allow hollow nodes: " + made.error().message};
+  };
+  for (const auto& n : layout_.nodes)
+    if (up::has_hollow_nodes(n)) {
+      auto grant = up::grant_for(n);
+      CHECK_RETURN(make("clusterroles", std::move(grant.cluster_role)));
+      CHECK_RETURN(make("clusterrolebindings", std::move(grant.binding)));
+    }
   return {};
 }
 
@@ -59,7 +77,8 @@ result<void> readiness::check_all() {
     if (auto ready = check_master(*running); !ready)
       return failure{.message = m.name + ": " + ready.error().message};
   }
-  return check_nodes();
+  CHECK_RETURN(check_nodes());
+  return allow_hollow_nodes();
 }
 
 std::string readiness::missing() {

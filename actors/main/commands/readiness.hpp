@@ -12,7 +12,8 @@ public:
   /// keeps both references.
   readiness(const common_options& common, const up::layout& of);
 
-  /// Asks the cluster what is not ready yet; empty: all is.
+  /// Asks the cluster what is not ready yet; empty: all is. Hollow nodes are then allowed, and come
+  /// by themselves.
   std::string missing();
   /// Between two questions: 5 ms at first, 20 ms in the end.
   void pause();
@@ -20,6 +21,7 @@ public:
 private:
   result<void> check_master(const up::process_state& master);
   result<void> check_nodes();
+  result<void> allow_hollow_nodes();
   result<void> check_all();
 
   const common_options& common_;

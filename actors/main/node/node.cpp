@@ -9,11 +9,13 @@
 #include "actors/kubelet/server/gate.hpp"
 #include "actors/kubelet/server/server.hpp"
 #include "actors/main/master/renewal/keeper.hpp"
+#include "actors/main/node/hollow.hpp"
 #include "actors/main/node/node_kubelet.hpp"
 #include "actors/main/node/node_masters.hpp"
 #include "actors/main/process/host_process.hpp"
 #include "actors/main/process/pages.hpp"
 #include "actors/main/up/files.hpp"
+#include "actors/main/up/hollow_names.hpp"
 #include "actors/names/names.hpp"
 #include "actors/names/start.hpp"
 #include "actors/network/drivers.hpp"
@@ -76,6 +78,7 @@ private:
   result<kernel::tree> kubelet_tree();
   result<kernel::child> network_child();
   kernel::child names_child();
+  result<kernel::child> hollow_child();
   http::response import_image(const http::request& what);
 
   settings::node with_;
@@ -99,6 +102,7 @@ private:
   std::shared_ptr<kernel::blocking_pool> files_ = kernel::make_blocking_pool("files", 2);
   std::shared_ptr<kernel::blocking_pool> network_pool_ = kernel::make_blocking_pool("network", 1);
   std::shared_ptr<kernel::blocking_pool> logs_ = kernel::make_elastic_pool("logs", most_readers);
+  std::shared_ptr<kernel::blocking_pool> hollow_pool_; // null: there are no hollow nodes
   network::drivers network_;
   names::started dns_;
   std::shared_ptr<board<std::string>> network_problem_ = std::make_shared<board<std::string>>();
@@ -278,6 +282,14 @@ kernel::child node::names_child() {
           .spawn = [d](const kernel::place& at) { return names::spawn_names(at, d); }};
 }
 
+result<kernel::child> node::hollow_child() {
+  auto like = wishes_.values;
+  like.api = api_;
+  like.files = hollow_pool_ = kernel::make_blocking_pool("hollow", 1, 2 * with_.hollow + 4096);
+  OR_RETURN(like.machine, kubelet_.machine()->facts());
+  return hollow_nodes(host_.process(), with_, std::move(like), masters_->servers());
+}
+
 result<kernel::tree> node::tree() {
   OR_RETURN(auto kubelet, kubelet_tree());
   OR_RETURN(auto network, network_child());
@@ -296,6 +308,12 @@ result<kernel::tree> node::tree() {
     {.name = "kubelet", .spawn = kernel::subtree(std::move(kubelet))}};
   if (dns_.server)
     out.children.push_back(names_child());
+  if (up::has_hollow_nodes(with_)) {
+    OR_RETURN(auto hollow, hollow_child());
+    out.children.push_back(std::move(hollow));
+  } else if (with_.hollow > 0) {
+    std::cerr << "troupe: hollowNodes is passed over: it needs runtime: simulated" << std::endl;
+  }
   return out;
 }
 

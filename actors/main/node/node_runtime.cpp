@@ -74,12 +74,12 @@ result<void> start_runtime(const settings::node& with, container_runtime& to) {
   return {};
 }
 
-engine::driver_source driver_of(const settings::node& with, const container_runtime& on) {
-  if (on.driver)
-    return [driver = on.driver](const engine::actor_time&) { return driver; };
-  return [start = with.simulated_start](
+engine::driver_source simulated_driver(const settings::node& with,
+                                       std::function<std::string(std::uint32_t)> address) {
+  return [start = with.simulated_start, address = std::move(address)](
            const engine::actor_time& time) -> std::shared_ptr<runtime::driver> {
     fake::options o;
+    o.address = address;
     o.behave = [start](const runtime::container_config& c, const runtime::sandbox_config&) {
       auto is = [&](const char* word) { return c.command.size() == 1 && c.command[0] == word; };
       bool ends = c.ends || is("true") || is("false");
@@ -89,6 +89,12 @@ engine::driver_source driver_of(const settings::node& with, const container_runt
     };
     return fake::make_driver({time.now, time.after}, std::move(o));
   };
+}
+
+engine::driver_source driver_of(const settings::node& with, const container_runtime& on) {
+  if (on.driver)
+    return [driver = on.driver](const engine::actor_time&) { return driver; };
+  return simulated_driver(with);
 }
 
 bool pods_stay(const container_runtime& on) {

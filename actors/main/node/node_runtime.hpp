@@ -21,6 +21,9 @@ struct container_runtime {
 
 /// Waits half a minute for somebody else's.
 result<void> start_runtime(const settings::node& with, container_runtime& to);
+/// `address`: of the n-th sandbox of a driver; unset: 10.88.x.y.
+engine::driver_source simulated_driver(const settings::node& with,
+                                       std::function<std::string(std::uint32_t)> address = {});
 engine::driver_source driver_of(const settings::node& with, const container_runtime& on);
 /// Pods go on without this program, and need their network. A runtime that does not answer has
 /// some.
