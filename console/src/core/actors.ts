@@ -52,7 +52,7 @@ export function treeOf(process: Process): TreeRow {
   });
   const root = empty(process.name, process.name, 0);
   const rows = new Map<string, TreeRow>();
-  for (const actor of process.actors.toSorted((a, b) => (a.path < b.path ? -1 : 1))) {
+  for (const actor of [...process.actors].sort((a, b) => (a.path < b.path ? -1 : 1))) {
     let row = root;
     const line = [root];
     for (const label of actor.path.split("/").filter(Boolean)) {
