@@ -23,6 +23,7 @@ std::string target_of(const api::request& what) {
   };
   const auto& with = what.options;
   auto watches = what.verb == api::verb::watch;
+  option("dryRun", with.dry_run ? "All" : "");
   option("labelSelector", with.label_selector);
   option("limit", with.limit > 0 ? std::to_string(with.limit) : "");
   option(watches ? "resourceVersion" : "continue", with.next);
@@ -35,6 +36,8 @@ std::string delete_options(const api::options& with) {
   out["propagationPolicy"] = with.propagate == api::propagation::foreground ? "Foreground"
                              : with.propagate == api::propagation::orphan   ? "Orphan"
                                                                             : "Background";
+  if (with.dry_run) // beside a body, Kubernetes' servers do not read the query
+    out["dryRun"].push_back("All");
   if (!with.precondition_uid.empty())
     out["preconditions"]["uid"] = with.precondition_uid;
   if (auto version = with.precondition_version.value_or(revision{}); version != revision{})

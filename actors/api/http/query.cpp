@@ -130,7 +130,7 @@ result<void> read_reading(const target& from, api::verb verb, api::options& into
 result<void> read_writing(const target& from, api::verb verb, api::options& into) {
   auto kind = options_of(verb);
   for (const auto& [key, value] : from.query) {
-    if (key != "dryRun" || value.empty())
+    if (key != "dryRun")
       continue;
     if (value != "All")
       return unsupported(kind, "dryRun", value, "\"All\"");
@@ -170,6 +170,15 @@ result<void> read_removal(const target& from, api::options& into) {
   return {};
 }
 
+/// Of one object's deletion; a collection's resourceVersion is that of its list.
+result<void> read_preconditions(const target& from, api::options& into) {
+  into.precondition_uid = from.option("uid");
+  OR_RETURN(auto version, number<std::uint64_t>(from, "resourceVersion"));
+  if (version)
+    into.precondition_version = static_cast<revision>(*version);
+  return {};
+}
+
 } // namespace
 
 result<api::options> parse_options(const target& from, api::verb verb) {
@@ -185,6 +194,8 @@ result<api::options> parse_options(const target& from, api::verb verb) {
   case api::verb::remove:
     CHECK_RETURN(read_writing(from, verb, out));
     CHECK_RETURN(read_removal(from, out));
+    if (verb == api::verb::remove)
+      CHECK_RETURN(read_preconditions(from, out));
     break;
   case api::verb::document: break;
   }

@@ -1,6 +1,5 @@
 #include "actors/api/matching/request.hpp"
 
-#include "actors/api/pipeline/body.hpp"
 #include "actors/api/pipeline/configured.hpp"
 #include "actors/api/pipeline/conversion.hpp"
 #include "actors/api/rules/checks.hpp"
@@ -55,20 +54,16 @@ json options_of(const admission& a) {
   json out;
   if (a.what == operation::connect)
     return out;
-  auto o = a.request.options;
+  const auto& o = a.request.options;
   out["apiVersion"] = "meta.k8s.io/v1";
   if (a.what == operation::remove) {
-    o = pipeline::delete_options(*a.in).value_or(o);
     add_delete_options(out, o);
   } else {
     out["kind"] = a.what == operation::create ? "CreateOptions" : "UpdateOptions";
     if (!o.field_manager.empty())
       out["fieldManager"] = o.field_manager;
   }
-  auto evicts_dryly =
-    a.request.subresource == "eviction" && a.object
-    && !rules::member(rules::member(*a.object, "deleteOptions"), "dryRun").empty();
-  if (o.dry_run || evicts_dryly)
+  if (o.dry_run)
     out["dryRun"].push_back("All");
   return out;
 }

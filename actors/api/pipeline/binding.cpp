@@ -76,8 +76,6 @@ result<step> bind_pod(context& c) {
   done.code = 201;
   done.body =
     share(R"({"kind":"Status","apiVersion":"v1","metadata":{},"status":"Success","code":201})");
-  if (c.request.options.dry_run)
-    return step{finished{std::move(done), true}};
   auto stale = scope_ended(c);
   auto answer = [done, stale](const store::outcome& o) -> std::optional<api::response> {
     if (o.what == store::outcome::status::stale_term)

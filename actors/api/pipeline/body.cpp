@@ -1,5 +1,6 @@
 #include "actors/api/pipeline/body.hpp"
 
+#include "actors/api/rules/checks.hpp"
 #include "actors/api/rules/rules.hpp"
 #include "actors/api/rules/warnings.hpp"
 #include "config/api/list_options.hpp"
@@ -178,11 +179,10 @@ constexpr std::array<std::pair<std::string_view, api::propagation>, 3> policies{
    {"Foreground", api::propagation::foreground},
    {"Orphan", api::propagation::orphan}}};
 
-result<api::options> delete_options(context& c) {
-  auto out = c.request.options;
-  if (c.request.body.empty())
+result<api::options> merge_delete_options(const context& c, api::options query, const json& tree) {
+  auto out = std::move(query);
+  if (tree.is_null())
     return out;
-  OR_RETURN(auto tree, parse_body(c, nullptr));
   if (!tree.is_object())
     return bad_request("the body of a delete must be DeleteOptions");
   if (auto kind = tree.value("kind", json("DeleteOptions")); kind != "DeleteOptions" && kind != "")
@@ -225,6 +225,24 @@ result<api::options> delete_options(context& c) {
     if (auto v = at->find("resourceVersion"); v != at->end() && v->is_string())
       out.precondition_version =
         static_cast<revision>(std::strtoull(v->get_ref<const std::string&>().c_str(), nullptr, 10));
+  }
+  return out;
+}
+
+result<std::optional<api::request>> with_body_options(const context& c) {
+  const auto& r = c.request;
+  auto deletes = !c.sub && (r.verb == api::verb::remove || r.verb == api::verb::remove_collection);
+  if (r.body.empty() || !(deletes || r.subresource == "eviction"))
+    return std::optional<api::request>{};
+  OR_RETURN(auto tree, parse_body(c, nullptr));
+  const auto& said = deletes ? tree : rules::member(tree, "deleteOptions");
+  OR_RETURN(auto all, merge_delete_options(c, r.options, said));
+  std::optional out{r};
+  if (deletes) {
+    out->options = std::move(all);
+    out->body.clear();
+  } else {
+    out->options.dry_run = all.dry_run; // admission may still change the others
   }
   return out;
 }

@@ -17,8 +17,13 @@ result<void> check_patched(context& c, const schema::resource& of, json& tree, c
 /// A body as a plain tree, whatever its media type. Fails with bad_request.
 result<json> parse_body(const context& c, const schema::resource* of);
 
-/// DeleteOptions of a body, merged into those of the query.
-result<api::options> delete_options(context& c);
+/// `query` with what a DeleteOptions object says; null says nothing. The object wins where both
+/// speak, but cannot undo a dry run. Fails with bad_request or invalid.
+result<api::options> merge_delete_options(const context& c, api::options query, const json& tree);
+
+/// The request with the options of its body merged into those of its query: a delete's
+/// DeleteOptions, an Eviction's dryRun. Nothing: its body has none. Fails as the above.
+result<std::optional<api::request>> with_body_options(const context& c);
 
 /// metadata.namespace and metadata.name agree with the path, or are filled in from it.
 result<void> match_path(context& c, json& tree);

@@ -134,8 +134,6 @@ step finish(context& c, object_write w) {
     out.warnings = warnings;
     return out;
   };
-  if (c.request.options.dry_run)
-    return finished{respond(w.before), true};
   auto conflicted = w.client_version
                       ? std::optional{api::status_of(conflict(c, c.request.name), c.request)}
                       : std::nullopt;

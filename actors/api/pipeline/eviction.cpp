@@ -5,6 +5,7 @@
 #include "actors/api/pipeline/body.hpp"
 #include "actors/api/pipeline/change.hpp"
 #include "actors/api/pipeline/configured.hpp"
+#include "actors/api/pipeline/dry_run.hpp"
 #include "actors/api/pipeline/remove.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "config/api/peek.hpp"
@@ -163,12 +164,7 @@ result<api::options> options_in(context& c) {
   tree["apiVersion"] = "policy/v1";
   tree["kind"] = "Eviction";
   CHECK_RETURN(admit_sent(c, admission::operation::create, &tree, nullptr));
-  auto inner = c.request;
-  const auto& options = member(tree, "deleteOptions");
-  inner.body = options.is_object() ? options.dump() : std::string{};
-  inner.body_as = api::media::json;
-  context of_delete{.request = inner, .view = c.view, .env = c.env, .of = c.of, .stored = c.stored};
-  return delete_options(of_delete);
+  return merge_delete_options(c, c.request.options, member(tree, "deleteOptions"));
 }
 
 } // namespace
@@ -192,8 +188,6 @@ result<step> evict_pod(context& c) {
   done.code = 201;
   done.body =
     share(R"({"kind":"Status","apiVersion":"v1","metadata":{},"status":"Success","code":201})");
-  if (options.dry_run)
-    return step{finished{std::move(done), true}};
   auto stale = scope_ended(c);
   auto answer = [done, stale](const store::outcome& o) -> std::optional<api::response> {
     if (o.what == store::outcome::status::predicate_failed)
@@ -202,7 +196,10 @@ result<step> evict_pod(context& c) {
     out.version = o.first;
     return out;
   };
-  return step{write{std::move(tx), std::move(answer), c.contended}};
+  step out = write{std::move(tx), std::move(answer), c.contended};
+  if (options.dry_run != c.request.options.dry_run) // a webhook made a dry run of it
+    return as_dry_run(std::move(out));
+  return out;
 }
 
 } // namespace troupe::pipeline

@@ -1,7 +1,9 @@
 // The entry: finds the resource, checks that it may be asked so, and hands over to the verb.
 #include "actors/api/pipeline/answer.hpp"
+#include "actors/api/pipeline/body.hpp"
 #include "actors/api/pipeline/calls.hpp"
 #include "actors/api/pipeline/context.hpp"
+#include "actors/api/pipeline/dry_run.hpp"
 #include "actors/api/pipeline/kinds.hpp"
 #include "actors/api/pipeline/list.hpp"
 #include "actors/api/pipeline/proxied.hpp"
@@ -136,12 +138,15 @@ result<step> run(const api::request& r, const store::view& view, const environme
   if (r.fence && !env.leader_scope)
     return failure{.reason = reason::forbidden,
                    .message = "a fence may be set by the leader scope of this master only"};
-  context c{.request = r,
-            .view = view,
-            .env = env,
-            .of = *of,
-            .stored = versions::stored_as(*env.catalog, *of),
-            .sub = sub};
+  const auto& stored = versions::stored_as(*env.catalog, *of);
+  auto context_of = [&](const api::request& what) {
+    return context{
+      .request = what, .view = view, .env = env, .of = *of, .stored = stored, .sub = sub};
+  };
+  const auto whole = with_body_options(context_of(r));
+  if (!whole)
+    return step{refused(whole.error(), r, *of)};
+  auto c = context_of(*whole ? **whole : r); // from here on, options are in one place
   if (of->custom)
     if (auto definition = view.get(definition_key(of->custom->definition)))
       c.definition = definition->modified;
@@ -151,6 +156,8 @@ result<step> run(const api::request& r, const store::view& view, const environme
     if (auto why = no_effect_yet(*of); !why.empty())
       c.warnings.push_back(std::move(why));
   auto out = dispatch(c);
+  if (out && c.request.options.dry_run)
+    out = as_dry_run(std::move(*out));
   if (r.trail)
     r.trail->notes = std::move(c.notes);
   if (!out) {

@@ -2,7 +2,6 @@
 #include "actors/api/pipeline/remove.hpp"
 
 #include "actors/api/pipeline/answer.hpp"
-#include "actors/api/pipeline/body.hpp"
 #include "actors/api/pipeline/change.hpp"
 #include "actors/api/pipeline/configured.hpp"
 #include "actors/api/pipeline/conversion.hpp"
@@ -181,7 +180,7 @@ result<removal> plan_removal(context& c, const found& old, const api::options& o
 }
 
 result<step> remove_object(context& c) {
-  OR_RETURN(auto options, delete_options(c));
+  const auto& options = c.request.options;
   OR_RETURN(auto old, fetch(c, c.request.ns, c.request.name));
   object_write w{.before = old.version(),
                  .client_version = options.precondition_version.has_value()};
@@ -193,8 +192,6 @@ result<step> remove_object(context& c) {
     return finish(c, std::move(w));
   auto done = api::status_success(c.request, w.tree["metadata"].value("uid", ""));
   done.warnings = c.warnings;
-  if (options.dry_run)
-    return step{finished{std::move(done), true}};
   auto outcome = finish(c, std::move(w));
   if (auto* made = std::get_if<write>(&outcome))
     made->answer = [done, inner = std::move(made->answer)](
@@ -229,7 +226,7 @@ api::request removal_of(const api::request& all, std::string name) {
 
 /// Each object by itself: one that others change meanwhile holds up nobody but itself.
 result<step> remove_collection(context& c) {
-  OR_RETURN(auto options, delete_options(c));
+  const auto& options = c.request.options;
   OR_RETURN(auto chosen, selection_of(c));
   auto later = after_webhook(c, chosen.fields);
   form f{c.env.catalog, &c.of, c.of.of, c.request.answer, c.env.now};

@@ -71,6 +71,29 @@ private:
   }
 };
 
+TEST_CASE("webhooks: are told of a dry run in a body, and can begin one but not end it") {
+  hooked_world w;
+  w.post("", "v1", "pods", "default", pod_named("p"));
+  w.hook("all", yaml("{rules/0/resources: ['*/*']}"));
+  const auto before = w.store.at();
+  auto r = api_world::request(api::verb::remove, "", "v1", "pods", "default", "p");
+  r.body = R"({"dryRun":["All"],"gracePeriodSeconds":7})";
+  CHECK(w.send(r).code == 200);
+  CHECK(w.asked.at(0)["dryRun"] == true);
+  CHECK(w.asked.at(0)["options"]["gracePeriodSeconds"] == 7);
+
+  r.verb = api::verb::create;
+  r.subresource = "eviction";
+  r.body = R"({"metadata":{"name":"p"},"deleteOptions":{"dryRun":["All"]}})";
+  w.changes = yaml("[{op: remove, path: /deleteOptions}]");
+  CHECK(w.send(r).code == 201);
+  CHECK(w.asked.back()["dryRun"] == true);
+  r.body = R"({"metadata":{"name":"p"}})";
+  w.changes = yaml("[{op: add, path: /deleteOptions, value: {dryRun: [All]}}]");
+  CHECK(w.send(r).code == 201);
+  CHECK(w.store.at() == before);
+}
+
 TEST_CASE("webhooks: rules and selectors say who is asked about a new Deployment") {
   const std::vector<std::pair<std::string, bool>> rows{
     {"{}", true},
