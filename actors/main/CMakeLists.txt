@@ -16,6 +16,7 @@ troupe_module(actors_main_master
 # Founding and joining: the door on a master, and who stands before it.
 troupe_module(actors_main_join
   SOURCES join/token.cpp join/protocol.cpp join/machine.cpp join/ask.cpp join/door.cpp join/enter.cpp
+          join/vacancy.cpp
   ALONE join/enter.cpp
   USES actors_main_master actors_main_up actors_api_front api_auth config_settings config_pki
        config_kubeconfig config_codec config_api

@@ -1,7 +1,9 @@
 #include "config/kubeconfig/kubeconfig.hpp"
 
 #include "config/base/encoding.hpp"
+#include "config/pki/certificate.hpp"
 #include "config/pki/files.hpp"
+#include "config/pki/ownership.hpp"
 
 #include <charconv>
 #include <openssl/evp.h>
@@ -156,6 +158,17 @@ result<access> load(const std::filesystem::path& file, const std::string& contex
   return read_text(file.string(), bytes, [&](const std::string& yaml) {
     return decode(yaml, context, file.parent_path());
   });
+}
+
+bool is_replaceable(const std::filesystem::path& file, std::string_view ca_hash) {
+  auto text = pki::read_file(file);
+  if (!text || text->empty())
+    return text || !pki::is_taken(file);
+  auto there = decode(*text);
+  if (!there || encode(*there) != *text)
+    return false;
+  auto ca = pki::certificate::from_pem(there->ca_pem);
+  return ca && ca->public_key().public_hash() == ca_hash;
 }
 
 result<server_address> parse_server(const std::string& url) {

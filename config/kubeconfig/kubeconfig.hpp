@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 
 namespace troupe::kubeconfig {
 
@@ -33,6 +34,9 @@ result<access> decode(const std::string& yaml, const std::string& context = {},
 /// Written whole, mode 0600.
 result<void> save(const access& what, const std::filesystem::path& file);
 result<access> load(const std::filesystem::path& file, const std::string& context = {});
+/// Whether save() may replace `file` for the cluster whose CA has `ca_hash` ("sha256:..."): it is
+/// missing or empty, or it is of that CA and nobody has edited it since save() wrote it.
+bool is_replaceable(const std::filesystem::path& file, std::string_view ca_hash);
 
 /// Host and port of an https:// or http:// URL, with the scheme's port if it names none.
 struct server_address {

@@ -1,7 +1,11 @@
 #include "config/pki/cluster.hpp"
 
+#include "config/pki/adoption.hpp"
 #include "config/pki/files.hpp"
 #include "config/pki/jwt.hpp"
+#include "config/pki/ownership.hpp"
+
+#include <algorithm>
 
 namespace troupe::pki {
 namespace {
@@ -10,7 +14,9 @@ constexpr std::string_view serving_name = "apiserver";
 constexpr std::string_view peer_name = "peer";
 
 void append(std::vector<std::string>& to, const std::vector<std::string>& more) {
-  to.insert(to.end(), more.begin(), more.end());
+  for (const auto& one : more)
+    if (std::ranges::find(to, one) == to.end())
+      to.push_back(one);
 }
 
 /// The names under which pods and users reach the API.
@@ -49,11 +55,10 @@ result<void> take_next_key(const std::filesystem::path& dir, std::string_view na
   return {};
 }
 
-result<authority> load_authority(const std::filesystem::path& dir, std::string_view name) {
-  std::string stem{name};
-  OR_RETURN(auto cert, read_file(dir / (stem + ".crt")));
-  OR_RETURN(auto secret, read_secret_file(dir / (stem + ".key")));
-  return authority::from_pem(cert, secret);
+/// The name under which Troupe keeps its own credential in `dir`.
+std::string own_name(const std::filesystem::path& dir, std::string_view name) {
+  auto beside = std::string{own_prefix} + std::string{name};
+  return is_taken(dir / (beside + ".crt")) ? beside : std::string{name};
 }
 
 } // namespace
@@ -123,8 +128,7 @@ result<shared_secrets> load_shared_secrets(const std::filesystem::path& dir) {
   OR_RETURN(auto ca, load_authority(dir, "ca"));
   OR_RETURN(auto front_proxy_ca, load_authority(dir, "front-proxy-ca"));
   OR_RETURN(auto front_proxy, load_credential(dir, "front-proxy-client"));
-  OR_RETURN(auto pem, read_secret_file(dir / "sa.key"));
-  OR_RETURN(auto service_accounts, key::from_pem(pem));
+  OR_RETURN(auto service_accounts, load_token_key(dir));
   std::vector<key> former;
   if (auto verifiers = read_file(dir / "sa.pub"))
     for (auto& k : read_public_keys(*verifiers))
@@ -143,24 +147,25 @@ result<void> save(const credential& what, const std::filesystem::path& dir, std:
 
 result<void> replace(const credential& what, const std::filesystem::path& dir,
                      std::string_view name) {
+  auto stem = own_name(dir, name);
   // The certificate says which key counts: the next one waits beside the old until it is there.
-  CHECK_RETURN(write_file(next_key(dir, name), what.secret.private_pem(), secrecy::secret));
-  CHECK_RETURN(write_file(dir / (std::string{name} + ".crt"), what.cert.to_pem(), secrecy::open));
-  return take_next_key(dir, name);
+  CHECK_RETURN(write_file(next_key(dir, stem), what.secret.private_pem(), secrecy::secret));
+  CHECK_RETURN(write_file(dir / (stem + ".crt"), what.cert.to_pem(), secrecy::open));
+  return take_next_key(dir, stem);
 }
 
 result<credential> load_credential(const std::filesystem::path& dir, std::string_view name) {
-  std::string stem{name};
+  auto stem = own_name(dir, name);
   OR_RETURN(auto cert, read_file(dir / (stem + ".crt")));
   OR_RETURN(auto secret, read_secret_file(dir / (stem + ".key")));
   auto out = read_credential(cert, secret);
   if (out)
     return out;
-  auto waiting = read_secret_file(next_key(dir, name));
+  auto waiting = read_secret_file(next_key(dir, stem));
   if (!waiting)
     return out;
   OR_RETURN(auto replaced, read_credential(cert, *waiting));
-  CHECK_RETURN(take_next_key(dir, name));
+  CHECK_RETURN(take_next_key(dir, stem));
   return replaced;
 }
 

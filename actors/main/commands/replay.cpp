@@ -3,6 +3,7 @@
 #include "actors/main/program.hpp"
 #include "config/base/encoding.hpp"
 #include "config/pki/files.hpp"
+#include "config/pki/ownership.hpp"
 
 #include <iostream>
 
@@ -80,6 +81,9 @@ result<int> write_test(const debug::script& what, const replay_wishes& o) {
   if (!make)
     return failure{.reason = reason::bad_request,
                    .message = "only a controller that can be run again makes a test"};
+  CHECK_RETURN(pki::check_replaceable(o.test, "a recording", [](std::string_view head) {
+    return head.find("\"troupe_recording\":") != std::string_view::npos;
+  }));
   OR_RETURN(auto text, debug::as_test(what, *make, o.until));
   CHECK_RETURN(pki::write_file(std::filesystem::absolute(o.test), text, pki::secrecy::secret));
   std::cout << o.test << " expects what this program decides; `troupe replay` runs it\n";

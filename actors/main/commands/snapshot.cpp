@@ -8,6 +8,7 @@
 #include "actors/storage/restore.hpp"
 #include "config/pki/files.hpp"
 #include "config/pki/key.hpp"
+#include "config/pki/ownership.hpp"
 #include "store/mvcc/backup.hpp"
 
 #include <cerrno>
@@ -47,7 +48,7 @@ public:
   }
 
   result<void> open() {
-    fd_ = ::open(part().c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    fd_ = ::open(part().c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
     return fd_ < 0 ? failed("create") : result<void>{};
   }
   result<void> append(std::string_view bytes) {
@@ -200,7 +201,14 @@ result<int> restore_for_up(const common_options& common, const restore_options& 
   return 0;
 }
 
+/// Also of one that was cut short, or that a newer program wrote.
+bool begins_as_snapshot(std::string_view head) {
+  return head.starts_with("troupe-snapshot\n"); // store/mvcc/backup.hpp
+}
+
 result<int> save_snapshot(const common_options& common, const std::string& file) {
+  for (const auto& name : {file, file + ".part"})
+    CHECK_RETURN(pki::check_replaceable(name, "a snapshot", begins_as_snapshot));
   OR_RETURN(auto cluster, cluster_client::open(common));
   failure last{.reason = reason::unavailable,
                .message = "save a snapshot: no master of the cluster runs"};
@@ -226,7 +234,7 @@ result<int> restore_snapshot(const common_options& common, const restore_options
 
 command snapshot_save_command(options& line) {
   auto file = std::make_shared<std::string>();
-  line.add("file", *file, "written whole or not at all").required();
+  line.add("file", *file, "written whole or not at all; replaces only a snapshot").required();
   return [file](const common_options& common) { return save_snapshot(common, *file); };
 }
 

@@ -219,6 +219,7 @@ result<int> run_up(const common_options& common, const up_options& o) {
     print_ready(l);
     return 0;
   }
+  CHECK_RETURN(up::check_directory(l, now()));
   CHECK_RETURN(check_stores(l));
   fs::remove(l.state_file()); // of a cluster that has ended: its pids mean nothing
   if (o.detach)

@@ -2,13 +2,18 @@
 
 #include "actors/main/join/ask.hpp"
 #include "actors/main/join/machine.hpp"
+#include "actors/main/join/vacancy.hpp"
 #include "actors/main/master/masters.hpp"
 #include "actors/main/up/files.hpp"
 #include "config/kubeconfig/kubeconfig.hpp"
+#include "config/pki/adoption.hpp"
 #include "config/pki/files.hpp"
+#include "config/pki/ownership.hpp"
 #include "config/settings/settings.hpp"
 
+#include <algorithm>
 #include <filesystem>
+#include <iterator>
 
 namespace troupe::join {
 namespace {
@@ -61,6 +66,16 @@ std::string with_port(const std::string& host, std::uint16_t port) {
          + std::to_string(port);
 }
 
+/// Clients may use any name of a serving certificate that this CA has signed before.
+void keep_names(const std::string& dir, const pki::authority& ca, pki::cluster_plan& api) {
+  auto cert = pki::certificate::from_pem(pki::read_file(dir + "/apiserver.crt").value_or({}));
+  if (!cert || !cert->signed_by(ca.cert()))
+    return;
+  auto had = cert->about();
+  std::ranges::copy(had.dns, std::back_inserter(api.api_dns));
+  std::ranges::copy(had.ips, std::back_inserter(api.api_ips));
+}
+
 /// What a master holds beside the shared secrets, and the administrator's kubeconfig.
 result<void> write_master(const settings::master& with, const pki::shared_secrets& shared,
                           const std::optional<pki::credential>& peer) {
@@ -73,11 +88,13 @@ result<void> write_master(const settings::master& with, const pki::shared_secret
     auto host = program::host_of(with.public_endpoint);
     (is_address(host) ? api.api_ips : api.api_dns).push_back(host);
   }
+  keep_names(pki_dir(with), shared.ca, api);
   OR_RETURN(auto own, pki::make_master(shared, self, api, now(), with.certificate_duration));
   if (peer)
     own.peer = *peer;
-  CHECK_RETURN(pki::save(shared, pki_dir(with)));
-  CHECK_RETURN(pki::save(own, pki_dir(with)));
+  CHECK_RETURN(pki::add(shared, pki_dir(with)));
+  CHECK_RETURN(pki::add(own.serving, pki_dir(with), "apiserver"));
+  CHECK_RETURN(pki::add(own.peer, pki_dir(with), "peer"));
   OR_RETURN(auto admin, shared.ca.issue(pki::admin_subject(), now()));
   kubeconfig::access access;
   access.cluster = with.cluster;
@@ -141,6 +158,7 @@ template <class T> result<admission> ask_for(role r, const enter_options& o) {
   if (r == role::master)
     given += "memberNumber: " + std::to_string(pki::random_number()) + "\n";
   OR_RETURN(auto wanted, load<T>(o, given));
+  CHECK_RETURN(check_vacant(r, wanted.data_dir, pki_dir(wanted), o.ca_hash));
   OR_RETURN(
     auto in,
     ask_to_enter({.at = door, .token = o.token, .ca_hash = o.ca_hash, .asks = request_of(wanted)}));
@@ -179,8 +197,11 @@ result<settings::master> found(const enter_options& o, founding begins) {
     return no_address();
   with.masters = {{with.name, with_port(with.reached_at(), with.link_port)}};
   if (!begins.secrets) {
-    OR_RETURN(begins.secrets, pki::make_shared_secrets(now()));
+    OR_RETURN(begins.secrets, pki::adopt_shared_secrets(pki_dir(with), now()));
   }
+  CHECK_RETURN(
+    check_vacant(role::master, with.data_dir, pki_dir(with), begins.secrets->ca.hash()));
+  CHECK_RETURN(pki::check_same_secrets(*begins.secrets, pki_dir(with)));
   if (begins.fill) {
     std::error_code why;
     fs::create_directories(with.data_dir, why);
@@ -218,8 +239,11 @@ result<settings::node> join_as_node(const enter_options& o) {
               o, a.in.said.settings + a.given,
               {a.masters, "token=", "apiEndpoint=" + with_port(a.door.host, a.door.port)}));
   auto dir = pki_dir(with);
-  CHECK_RETURN(pki::write_file(dir + "/ca.crt", a.in.said.ca, pki::secrecy::open));
-  CHECK_RETURN(pki::save(a.in.own, dir, up::node_credential_name));
+  auto again = is_of_former_node(dir);
+  if (again || !pki::is_taken(dir + "/ca.crt"))
+    CHECK_RETURN(pki::write_file(dir + "/ca.crt", a.in.said.ca, pki::secrecy::open));
+  CHECK_RETURN(again ? pki::replace(a.in.own, dir, up::node_credential_name)
+                     : pki::add(a.in.own, dir, up::node_credential_name));
   CHECK_RETURN(remember(with));
   return with;
 }

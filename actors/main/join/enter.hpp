@@ -38,11 +38,11 @@ template <class T> result<T> own_settings(const enter_options& o);
 
 /// What a new cluster begins with instead of nothing.
 struct founding {
-  std::optional<pki::shared_secrets> secrets{}; // of another cluster; none: new ones
+  std::optional<pki::shared_secrets> secrets{}; // of another cluster; none: pkiDir's, or new ones
   /// Makes the store; called before anything else is written. Empty: the master makes it.
   std::function<result<void>(const settings::master&)> fill{};
 };
-/// A cluster of one master, with secrets of its own unless said otherwise.
+/// A cluster of one master. Fails before it writes anything when another's files are in the way.
 result<settings::master> found(const enter_options& o, founding begins = {});
 /// NAME=HOST:PORT, at which the others reach it.
 std::string member_address(const settings::master& with);

@@ -1,10 +1,13 @@
 #include "actors/main/up/files.hpp"
 
 #include "config/kubeconfig/kubeconfig.hpp"
+#include "config/pki/adoption.hpp"
 #include "config/pki/files.hpp"
+#include "config/pki/ownership.hpp"
 #include "config/settings/settings.hpp"
 
 #include <filesystem>
+#include <iostream>
 
 namespace troupe::up {
 namespace {
@@ -19,10 +22,12 @@ bool is_good(const std::string& dir, std::string_view name, instant now) {
 
 result<pki::shared_secrets> shared_secrets(const layout& l, instant now) {
   auto dir = l.dir + "/pki";
-  if (fs::exists(dir + "/ca.key"))
-    return pki::load_shared_secrets(dir);
-  OR_RETURN(auto made, pki::make_shared_secrets(now));
-  CHECK_RETURN(pki::save(made, dir));
+  if (auto whole = pki::load_shared_secrets(dir))
+    return whole;
+  if (fs::exists(dir + "/ca.key") && fs::exists(l.pki_dir(l.masters.front().name)))
+    return pki::load_shared_secrets(dir); // new keys would not be those that the masters have
+  OR_RETURN(auto made, pki::adopt_shared_secrets(dir, now));
+  CHECK_RETURN(pki::add(made, dir));
   return made;
 }
 
@@ -56,6 +61,20 @@ result<void> prepare_nodes(const layout& l, const pki::shared_secrets& shared, i
   return {};
 }
 
+/// What somebody has edited, or what leads to another cluster, is kept as FILE.1, FILE.2...
+result<void> keep_copy(const std::string& file) {
+  int number = 1;
+  while (pki::is_taken(file + "." + std::to_string(number)))
+    ++number;
+  auto copy = file + "." + std::to_string(number);
+  std::error_code why;
+  fs::rename(file, copy, why);
+  if (why)
+    return system_failure("keep " + file + " as " + copy, why.value());
+  std::cerr << "troupe: " << file << " is written again; the old one is " << copy << std::endl;
+  return {};
+}
+
 result<void> prepare_kubeconfig(const layout& l, const pki::shared_secrets& shared, instant now) {
   auto server = "https://127.0.0.1:" + std::to_string(l.api_port);
   if (fs::exists(l.kubeconfig())) {
@@ -66,6 +85,8 @@ result<void> prepare_kubeconfig(const layout& l, const pki::shared_secrets& shar
         && there->ca_pem == shared.ca.cert().to_pem())
       return {};
   }
+  if (!kubeconfig::is_replaceable(l.kubeconfig(), shared.ca.hash()))
+    CHECK_RETURN(keep_copy(l.kubeconfig()));
   OR_RETURN(auto admin, shared.ca.issue(pki::admin_subject(), now));
   kubeconfig::access access;
   access.server = server;
@@ -76,6 +97,21 @@ result<void> prepare_kubeconfig(const layout& l, const pki::shared_secrets& shar
 }
 
 } // namespace
+
+result<void> check_directory(const layout& l, instant now) {
+  auto has_run = fs::exists(l.dir + "/up.lock")
+                 || (fs::exists(l.dir + "/pki/ca.key")
+                     && fs::exists(l.pki_dir(l.masters.front().name) + "/ca.key"));
+  if (has_run)
+    return {};
+  std::vector<std::string> written{"kubeconfig", "up.json", "up.sock"};
+  for (const auto& p : l.processes)
+    for (const char* name : {"config.yaml", "pki", "containerd/config.toml"})
+      written.push_back(p.name + "/" + name);
+  CHECK_RETURN(pki::check_unused(l.dir, written));
+  OR_RETURN(auto shared, pki::adopt_shared_secrets(l.dir + "/pki", now));
+  return pki::check_same_secrets(shared, l.dir + "/pki");
+}
 
 result<void> prepare_files(const layout& l, instant now) {
   std::error_code why;
