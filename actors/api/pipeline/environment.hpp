@@ -11,6 +11,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace troupe::pipeline {
 
@@ -24,6 +25,9 @@ struct settings {
   std::int64_t not_ready_toleration_seconds = 300;
   std::int64_t unreachable_toleration_seconds = 300;
   bool one_of_a_kind = false; // the store takes one object of a kind in a transaction (etcd)
+  std::string pod_cidr = "10.244.0.0/16";
+  std::string dns_address = "10.96.0.10";
+  std::vector<std::string> api_hosts{}; // names and addresses at which clients reach the API
 };
 
 /// Lives through one call of prepare().
