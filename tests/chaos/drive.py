@@ -6,16 +6,18 @@ import statistics
 import subprocess
 import sys
 import time
+import traceback
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "e2e"))
 from cluster import ROOT, TROUPE, Failed, until  # noqa: E402
+from rows import show_logs  # noqa: E402
 
 
 def options(description, rounds, short, more=None):
-    """--rounds N, --short (what CI runs), --keep (the data directory stays)."""
+    """--rounds N, --short (few rounds), --keep (the data directory stays)."""
     parser = argparse.ArgumentParser(description=description)
     parser.add_argument("--rounds", type=int, help=f"default {rounds}")
-    parser.add_argument("--short", action="store_true", help=f"{short} rounds: what CI runs")
+    parser.add_argument("--short", action="store_true", help=f"{short} rounds")
     parser.add_argument("--keep", action="store_true", help="leave the data directory and the history")
     if more:
         more(parser)
@@ -43,7 +45,10 @@ class Verdict:
     def expect(self, holds, what):
         if not holds:
             self.flaws.append(what)
-            print(f"  DOES NOT HOLD: {what}", flush=True)
+            caller = traceback.extract_stack(limit=2)[0]
+            print(f"  DOES NOT HOLD: {what} ({caller.filename}:{caller.lineno})", flush=True)
+            if len(self.flaws) == 1:
+                show_logs()
         return holds
 
     def history(self, file):
@@ -60,12 +65,13 @@ class Verdict:
 
 
 def run(main):
-    """Ends the program with main's exit code; what cannot go on is one line."""
+    """Ends the program with main's exit code."""
     if not os.path.exists(TROUPE):
         sys.exit(f"there is no program {TROUPE}: build it (`ninja -C build/release troupe`), or name it in TROUPE")
     try:
         code = main()
     except (Failed, RuntimeError, subprocess.SubprocessError, OSError) as why:
+        traceback.print_tb(why.__traceback__)
         print(f"it cannot go on: {type(why).__name__}: {why}", file=sys.stderr)
         code = 1
     sys.exit(code)

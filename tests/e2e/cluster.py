@@ -5,6 +5,7 @@
 
 Nothing here sleeps to synchronise: `until` polls a fact with a deadline and says what it last saw.
 """
+import atexit
 import base64
 import http.client
 import json
@@ -17,6 +18,8 @@ import subprocess
 import sys
 import tempfile
 import time
+
+from rows import run, skip, watched  # noqa: F401 (scripts take all they need from here)
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 TROUPE = os.environ.get("TROUPE", os.path.join(ROOT, "build", "release", "troupe"))
@@ -70,15 +73,25 @@ class Result:
         return self.code == 0
 
 
-def kubectls():
-    """The kubectls to try: TROUPE_KUBECTLS, or those beside the installed one, or the installed one."""
+def example_images():
+    """A folder with busybox.tar, hello.tar and hello-2.tar. It is this process's own, since scripts run side by side."""
+    folder = tempfile.mkdtemp(prefix="troupe-images-")
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    subprocess.run([os.path.join(ROOT, "examples", "images", "build"), folder], check=True, stdout=subprocess.DEVNULL)
+    return folder
+
+
+def kubectls(every=False):
+    """The kubectls to try, oldest first: those in TROUPE_KUBECTLS, or else the one on the PATH. If that one has others
+    called kubectl.1.NN beside it, then the oldest and the newest of these, or `every` one."""
     named = os.environ.get("TROUPE_KUBECTLS")
     if named:
         return named.split()
     installed = shutil.which("kubectl")
+    expect(installed, "there is no kubectl on the PATH: run scripts/install-kubectl")
     real = os.path.realpath(installed)
     beside = sorted(os.path.join(os.path.dirname(real), f) for f in os.listdir(os.path.dirname(real)) if f.startswith("kubectl.1."))
-    return beside or [installed]
+    return (beside if every else beside[:1] + beside[1:][-1:]) or [installed]
 
 
 class Cluster:
@@ -88,6 +101,7 @@ class Cluster:
         self.sets = [*sets, *os.environ.get("TROUPE_SETS", "").split()]  # another script runs this one on its settings
         self.kubectl_program = kubectls()[-1]
         self.up_seconds = None
+        watched.append(self)
         for archive in images:
             os.makedirs(os.path.join(self.dir, "images"), exist_ok=True)
             shutil.copy(archive, os.path.join(self.dir, "images"))
@@ -121,6 +135,8 @@ class Cluster:
         if kind is not None:
             print(self.logs(), file=sys.stderr)
         self.down()
+        if self in watched:
+            watched.remove(self)
         if not self.keep and kind is None:
             shutil.rmtree(self.dir, ignore_errors=True)
 
@@ -128,7 +144,7 @@ class Cluster:
         out = []
         for name in sorted(os.listdir(self.dir)):
             path = os.path.join(self.dir, name, "log")
-            if os.path.exists(path):
+            if os.path.isfile(path):
                 with open(path, errors="replace") as f:
                     text = f.read()[-2000:]
                 if text:
@@ -202,19 +218,3 @@ class Cluster:
 
     def leader(self):
         return until(lambda: self.status()["leader"], 10, "a leader")
-
-
-def run(tests):
-    """Runs (name, function) pairs; the last line says how many passed and failed."""
-    passed, failed = 0, []
-    for name, test in tests:
-        started = time.monotonic()
-        try:
-            figure = test()
-            passed += 1
-            print(f"ok    {name} ({time.monotonic() - started:.1f} s){': ' + str(figure) if figure else ''}", flush=True)
-        except Exception as why:  # noqa: any failure is a failed test
-            failed.append(name)
-            print(f"FAIL  {name}: {why}", flush=True)
-    print(f"{passed} passed, {len(failed)} failed", flush=True)
-    return 1 if failed else 0

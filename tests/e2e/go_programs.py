@@ -1,5 +1,6 @@
 """What scripts/install-go-client has built, and how it is run."""
 import os
+import shutil
 import subprocess
 
 from cluster import ROOT, Cluster, expect
@@ -7,12 +8,13 @@ from cluster import ROOT, Cluster, expect
 BUILT = os.path.join(ROOT, ".cache", "go-client")
 
 
-def can_run(*names: str) -> bool:
-    """Whether these programs are built and containers can run. Else it says that the test is skipped."""
-    if os.geteuid() == 0 and all(os.path.exists(f"{BUILT}/{name}") for name in names):
-        return True
-    print("skipped: it needs root, and scripts/install-go-client", *names)
-    return False
+def lacking(*names: str) -> str:
+    """Why these programs cannot be run in containers; empty if they can."""
+    if os.geteuid() != 0:
+        return "needs root"
+    if all(os.path.exists(f"{BUILT}/{name}") for name in names):
+        return ""
+    return f"scripts/install-go-client has not built {', '.join(names)}" if shutil.which("go") else "there is no go"
 
 
 def output(*command: str, cwd: str = ROOT, **variables: str) -> str:

@@ -1,11 +1,13 @@
 """Machines that share nothing, as examples/ha-cluster/by-hand starts them: three masters and two nodes."""
+import fcntl
+import glob
 import json
 import os
 import shutil
 import subprocess
 import tempfile
 
-from cluster import ROOT, TROUPE, Failed
+from cluster import ROOT, TROUPE, Failed, watched
 
 BY_HAND = os.path.join(ROOT, "examples", "ha-cluster", "by-hand")
 DATA = "/var/lib/troupe/data"  # on each machine
@@ -15,6 +17,9 @@ class Machines:
     """What by-hand leaves running."""
 
     def __init__(self, program=TROUPE):
+        self.turn = open(BY_HAND)  # its control groups have fixed names: one test at a time
+        fcntl.flock(self.turn, fcntl.LOCK_EX)
+        watched.append(self)
         self.dir = tempfile.mkdtemp(prefix="troupe-machines-")
         self.work = os.path.join(self.dir, "machines")
         self.environment = dict(os.environ, TROUPE=program, TROUPE_DATA_DIR=self.work)
@@ -43,6 +48,10 @@ class Machines:
     def status(self, machine):
         return json.loads(self.kubectl(machine, "get", "--raw", "/troupe/status"))
 
+    def logs(self):
+        return subprocess.run(["tail", "-vn", "15", *sorted(glob.glob(f"{self.work}/*/log"))], input="", capture_output=True, text=True).stdout
+
     def end(self):
         self.by_hand("--down")
         shutil.rmtree(self.dir, ignore_errors=True)
+        self.turn.close()

@@ -19,7 +19,7 @@ class Others:
     def __init__(self, c, name, writes=True):
         self.name, self.writes = name, writes
         self.c, self.failed, self.times, self.over = c, [], [], threading.Event()
-        self.thread = threading.Thread(target=self.go)
+        self.thread = threading.Thread(target=self.go, daemon=True)
         self.thread.start()
 
     def go(self):

@@ -22,6 +22,13 @@ inline const nft_options options{.table = "troupe",
                                  .service_cidr = "10.96.0.0/12",
                                  .no_masquerade = {}};
 
+inline bool skipped_without_root() {
+  if (geteuid() == 0)
+    return false;
+  MESSAGE("skipped: needs root to make network namespaces");
+  return true;
+}
+
 inline service_route web(std::vector<endpoint> endpoints, std::uint16_t node_port = 0) {
   service_route out{.name = "default/web:", .over = protocol::tcp, .ways = {}};
   out.ways = {{.address = "10.96.0.20", .port = 80, .endpoints = endpoints}};

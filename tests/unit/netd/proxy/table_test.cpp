@@ -18,10 +18,8 @@ result<void> meddle(const std::string& command) {
 
 TEST_CASE(
   "nftables table: connections to a cluster IP reach an endpoint, and are refused without one") {
-  if (geteuid() != 0) {
-    MESSAGE("skipped: needs root to make network namespaces");
+  if (skipped_without_root())
     return;
-  }
   CHECK(in_own_namespace([]() -> result<void> {
     CHECK_RETURN(host::set_up("lo"));
     CHECK_RETURN(host::create_bridge("br0", "10.244.1.2/8")); // also gives the cluster IP a route
@@ -45,7 +43,7 @@ TEST_CASE(
 }
 
 TEST_CASE("nftables table: any series of states is applied by differences") {
-  if (geteuid() != 0)
+  if (skipped_without_root())
     return;
   CHECK(in_own_namespace([]() -> result<void> {
     OR_RETURN(auto table, nft_table::open(options));
@@ -80,7 +78,7 @@ TEST_CASE("nftables table: any series of states is applied by differences") {
 }
 
 TEST_CASE("nftables table: a table that somebody took away is missed and made anew") {
-  if (geteuid() != 0)
+  if (skipped_without_root())
     return;
   CHECK(in_own_namespace([]() -> result<void> {
     CHECK_RETURN(host::set_up("lo"));
@@ -99,7 +97,7 @@ TEST_CASE("nftables table: a table that somebody took away is missed and made an
 }
 
 TEST_CASE("nftables table: whatever somebody changes in it is noticed and mended") {
-  if (geteuid() != 0)
+  if (skipped_without_root())
     return;
   for (const std::string command :
        {"flush chain ip troupe dispatch", "add rule ip troupe s1 drop",
@@ -130,7 +128,7 @@ TEST_CASE("nftables table: whatever somebody changes in it is noticed and mended
 }
 
 TEST_CASE("nftables table: with 5000 services one endpoint's change costs its own size") {
-  if (geteuid() != 0)
+  if (skipped_without_root())
     return;
   CHECK(in_own_namespace([]() -> result<void> {
     OR_RETURN(auto table, nft_table::open(options));

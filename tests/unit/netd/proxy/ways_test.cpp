@@ -75,7 +75,7 @@ struct udp_socket {
 };
 
 TEST_CASE("nftables table: a client with session affinity comes back to its endpoint") {
-  if (geteuid() != 0)
+  if (skipped_without_root())
     return;
   CHECK(in_own_namespace([]() -> result<void> {
     CHECK_RETURN(host::set_up("lo"));
@@ -117,7 +117,7 @@ TEST_CASE("nftables table: a client with session affinity comes back to its endp
 }
 
 TEST_CASE("nftables table: ways without an endpoint refuse or drop, and some are for few") {
-  if (geteuid() != 0)
+  if (skipped_without_root())
     return;
   CHECK(in_own_namespace([]() -> result<void> {
     CHECK_RETURN(host::set_up("lo"));
@@ -145,7 +145,7 @@ TEST_CASE("nftables table: ways without an endpoint refuse or drop, and some are
 }
 
 TEST_CASE("nftables table: a load balancer that asks hears whether there are endpoints here") {
-  if (geteuid() != 0)
+  if (skipped_without_root())
     return;
   CHECK(in_own_namespace([]() -> result<void> {
     CHECK_RETURN(host::set_up("lo"));
@@ -179,7 +179,7 @@ TEST_CASE("nftables table: a load balancer that asks hears whether there are end
 }
 
 TEST_CASE("nftables table: a UDP sender that keeps its port moves on with the endpoints") {
-  if (geteuid() != 0)
+  if (skipped_without_root())
     return;
   CHECK(in_own_namespace([]() -> result<void> {
     CHECK_RETURN(host::set_up("lo"));
@@ -209,7 +209,7 @@ TEST_CASE("nftables table: a UDP sender that keeps its port moves on with the en
 }
 
 TEST_CASE("nftables table: who waits for a dead endpoint gets another, who has an answer stays") {
-  if (geteuid() != 0)
+  if (skipped_without_root())
     return;
   CHECK(in_own_namespace([]() -> result<void> {
     CHECK_RETURN(host::set_up("lo"));
@@ -242,7 +242,7 @@ TEST_CASE("nftables table: who waits for a dead endpoint gets another, who has a
 }
 
 TEST_CASE("nftables table: who sent UDP before there was an endpoint is heard afterwards") {
-  if (geteuid() != 0)
+  if (skipped_without_root())
     return;
   for (auto [ip, port] :
        {std::pair{"10.96.0.20", std::uint16_t{80}}, {"10.244.1.2", std::uint16_t{30080}}})
