@@ -45,13 +45,6 @@ function(troupe_module name)
   endif()
 endfunction()
 
-# troupe_sanitized(simulation simulation): CI builds the target with the sanitizers too, by target
-# `sanitized`, and runs its tests there (ctest -L sanitized).
-function(troupe_sanitized target)
-  set_property(GLOBAL APPEND PROPERTY troupe_sanitized ${target})
-  set_property(TEST ${ARGN} APPEND PROPERTY LABELS sanitized)
-endfunction()
-
 # troupe_busy(store_raft): for what property tests spend their seconds in: optimized in `dev` too,
 # since a test that runs 15 times longer costs more than the build saves.
 function(troupe_busy target)
@@ -87,7 +80,7 @@ function(troupe_test name)
   endif()
   set_tests_properties(${name} PROPERTIES TIMEOUT ${arg_TIMEOUT})
   if(name MATCHES "^unit_(config|store)_")
-    troupe_sanitized(${name} ${name})
+    set_property(TEST ${name} APPEND PROPERTY LABELS sanitized) # tests/run repeats it in the asan build
   endif()
 endfunction()
 

@@ -20,7 +20,5 @@ foreach(part unit fuzz tidy simulation bench e2e chaos)
   endif()
 endforeach()
 
-get_property(sanitized GLOBAL PROPERTY troupe_sanitized)
 add_executable(use_after_free EXCLUDE_FROM_ALL support/use_after_free.cpp)
 target_link_libraries(use_after_free PRIVATE store_base)
-add_custom_target(sanitized DEPENDS ${sanitized} use_after_free)

@@ -2,6 +2,7 @@
 import contextlib
 import http.client
 import os
+import signal
 from collections.abc import Generator, Iterator
 from typing import Any
 
@@ -9,7 +10,10 @@ import pytest
 
 from tests.harness import Client, Cluster, Users, until
 from tests.harness.clusters import Keeper, shape_of, shared_shape
+from tests.harness.hosts import leave_host
 
+pytest_plugins = ["tests.runner.plugin"]
+signal.signal(signal.SIGTERM, signal.default_int_handler)  # ends the session, and so its clusters
 keeper = Keeper()
 failed = pytest.StashKey[bool]()
 
@@ -57,7 +61,10 @@ def tenant(user: Users) -> Client:
 def pytest_runtest_setup(item: pytest.Item) -> None:
     if os.geteuid() != 0 and (item.get_closest_marker("root") or item.get_closest_marker("containers")):
         pytest.skip("needs root")
-    keeper.prepare_host()
+    if isinstance(item, pytest.Function):
+        keeper.prepare_host()
+    else:
+        leave_host()  # scripts make their own
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -66,7 +73,8 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     if report.failed:
         item.stash[failed] = True
         if keeper.cluster is not None:
-            report.sections.append(("the cluster's logs", keeper.cluster.logs()))
+            with contextlib.suppress(OSError):  # the test may have removed them
+                report.sections.append(("the cluster's logs", keeper.cluster.logs()))
 
 
 @pytest.hookimpl(hookwrapper=True)

@@ -1,5 +1,4 @@
 """The cluster that a test asks for with its markers. A worker has one at a time, and keeps it while it fits."""
-import shutil
 import subprocess
 from dataclasses import dataclass
 
@@ -53,5 +52,4 @@ class Keeper:
     def stop(self) -> None:
         if self.cluster is not None:
             cluster, self.cluster = self.cluster, None
-            cluster.down()
-            shutil.rmtree(cluster.dir, ignore_errors=True)
+            cluster.__exit__(None, None, None)

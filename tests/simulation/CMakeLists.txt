@@ -17,8 +17,7 @@ add_executable(simulation main.cpp scenario.cpp)
 target_link_libraries(simulation PRIVATE tests_seeds)
 add_test(NAME simulation COMMAND simulation --seeds 1..30 --twice)
 # Under the sanitizers only with tests/run --all: it needs all of the actors' kernel.
-set_property(TEST simulation APPEND PROPERTY LABELS sanitized_clusters)
-add_custom_target(sanitized_clusters DEPENDS simulation)
+set_property(TEST simulation APPEND PROPERTY LABELS sanitized_long)
 foreach(bug
     acknowledge_before_sync skip_read_index_round drop_event_on_leader_change
     apply_twice_after_restart ignore_fence cut_what_is_not_durable vote_on_with_a_lost_log)

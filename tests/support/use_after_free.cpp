@@ -1,5 +1,5 @@
 // Reads a record of the store's index after it was freed: the sanitizers must stop this program, or
-// their clean runs prove nothing (tests/run).
+// their clean runs prove nothing (tests/runner/programs.py).
 #include "store/base/index.hpp"
 
 #include <iostream>
