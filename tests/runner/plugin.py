@@ -70,7 +70,8 @@ def pytest_runtest_logreport(report: pytest.TestReport) -> None:
         outcomes = told["outcomes"]
     elif report.failed:
         crash = getattr(report.longrepr, "reprcrash", None)
-        outcomes = [(test, "failed", f"{crash.path}:{crash.lineno}: {crash.message}" if crash else str(report.longrepr))]
+        reason = f"{crash.path}:{crash.lineno}: {crash.message}" if crash else str(report.longrepr)
+        outcomes = [(test, "failed", reason)]
     elif report.skipped:
         reason = report.longrepr[2] if isinstance(report.longrepr, tuple) else "it is expected to fail"
         outcomes = [(test, "skipped", reason.removeprefix("Skipped: "))]
