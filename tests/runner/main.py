@@ -109,12 +109,11 @@ class Run:
             command.append("-s")
         elif workers > 1:
             command += ["-n", str(workers), "--dist=loadgroup"]
-        with self.tally.stage(name), subprocess.Popen(command) as process:
+        with self.tally.stage(name), subprocess.Popen(command, start_new_session=True) as process:
             try:
                 code = process.wait()
-            except KeyboardInterrupt as why:
-                if why.args:  # a terminal's interrupt has reached pytest already
-                    process.terminate()
+            except KeyboardInterrupt:
+                os.killpg(process.pid, signal.SIGTERM)  # each worker, too, so that it ends its cluster
                 process.wait()
                 raise
         self.count(name, tests, code, [json.loads(line) for line in outcomes.read_text().splitlines()])
@@ -132,13 +131,10 @@ class Run:
             self.tally.add(Outcome(stage, "failed", f"pytest's exit code is {code}; not run: {missing}"))
 
 
-def terminated(*_: object) -> None:
-    raise KeyboardInterrupt("terminated")
-
-
 def main() -> int:
     asked = parse()
-    signal.signal(signal.SIGTERM, terminated)
+    for ending in signal.SIGTERM, signal.SIGHUP:
+        signal.signal(ending, signal.default_int_handler)
     prepare.use_debians_python()
     with tempfile.TemporaryDirectory(prefix="troupe-tests-") as work:
         run = Run(asked, Path(work))

@@ -137,7 +137,7 @@ def _ctest(folder: Path) -> dict[str, dict[str, Any]]:
     tests = {}
     for test in listing["tests"]:
         found = {one["name"]: one["value"] for one in test["properties"]}
-        found["folder"] = Path(found["WORKING_DIRECTORY"]).parts[len(folder.parts):]
+        found["folder"] = Path(found["WORKING_DIRECTORY"]).resolve().relative_to(folder.resolve()).parts
         graph = listing["backtraceGraph"]
         by_troupe_test = graph["files"][graph["nodes"][test["backtrace"]]["file"]].endswith("module.cmake")
         found["target"] = test["name"] if by_troupe_test else "/".join([*found["folder"], "all"])
