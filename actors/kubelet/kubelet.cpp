@@ -23,6 +23,7 @@ std::shared_ptr<const node_facts> facts_of(const settings& with) {
   out->apparmor = with.apparmor;
   out->allowed_sysctls = with.allowed_sysctls;
   out->cluster_dns = with.cluster_dns;
+  out->own_ports = with.own_ports;
   out->cluster_domain = with.cluster_domain;
   out->own_dns = with.machine.dns;
   out->memory_bytes = with.machine.memory_bytes;

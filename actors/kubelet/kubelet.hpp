@@ -30,6 +30,7 @@ struct settings {
   bool apparmor = false;                    // the machine enforces it
   std::vector<std::string> allowed_sysctls; // unsafe ones
   std::string cluster_dns;                  // the address pods ask; empty: the node's own
+  std::vector<std::uint16_t> own_ports;     // TCP ports of Troupe on this machine
   std::string cluster_domain = "cluster.local";
   duration status_update = 10s;
   duration hurry = 100ms; // between looks until the node is Ready for the first time

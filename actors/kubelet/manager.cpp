@@ -21,15 +21,61 @@ bool is_static(const api::object& of) {
   return of.meta.annotations.contains("kubernetes.io/config.mirror");
 }
 
+bool is_ending(const entry& e) { return e.end || e.gone || e.object->meta.deleted; }
+
+/// The worker of a pod that is set aside hears nothing of it, until it is to end.
+void show_pod(pointer self, const entry& e) {
+  if (!e.deaths.aside())
+    return self->tell(e.worker.handle(), pod_is{e.object});
+  if (!is_ending(e))
+    return;
+  self->tell(e.worker.handle(),
+             e.end.value_or(end_pod{"SetAside", "The pod was deleted while it was set aside."}));
+  self->tell(e.worker.handle(), pod_is{stripped(*e.object)});
+}
+
 /// All there is to tell a worker; said again to each incarnation.
 void brief(pointer self, const entry& e) {
   if (!e.object)
     return;
   if (e.end)
     self->tell(e.worker.handle(), *e.end);
-  self->tell(e.worker.handle(), pod_is{e.object});
+  show_pod(self, e);
   if (e.gone)
     self->tell(e.worker.handle(), pod_is_gone{});
+}
+
+void note_about(pointer self, const entry& e, bool warning, std::string reason, std::string text) {
+  const auto& meta = e.object->meta;
+  self->tell(
+    self->state.with.workers->recorder,
+    happened{"Pod", meta.ns, meta.name, meta.uid, {}, warning, std::move(reason), std::move(text)});
+}
+
+void greet(pointer self, const worker_started& m) {
+  auto found = self->state.pods.find(m.uid);
+  if (found == self->state.pods.end())
+    return;
+  auto& e = found->second;
+  if (e.object && !m.last_death.empty() && e.deaths.died(self->monotonic())) {
+    self->state.resting.insert(m.uid);
+    note_about(self, e, true, "SetAside", aside_message(m.path, m.last_death));
+  }
+  brief(self, e);
+}
+
+/// One that is ending stays as its worker knows it.
+void resume_rested(pointer self) {
+  std::erase_if(self->state.resting, [self](const std::string& uid) {
+    auto found = self->state.pods.find(uid);
+    if (found == self->state.pods.end() || is_ending(found->second))
+      return true;
+    if (!found->second.deaths.resume(self->monotonic()))
+      return false;
+    note_about(self, found->second, false, "Resumed", "The node tries the pod again");
+    brief(self, found->second);
+    return true;
+  });
 }
 
 void take(pointer self, const api::object_ptr& of) {
@@ -49,7 +95,7 @@ void take(pointer self, const api::object_ptr& of) {
     release_devices(self, uid);
   }
   if (!at->second.child.empty())
-    self->tell(at->second.worker.handle(), pod_is{of});
+    show_pod(self, at->second);
 }
 
 void forget(pointer self, const std::string& uid) {
@@ -87,6 +133,8 @@ void evict(pointer self, const evict_pod& m) {
     e.end = m.how;
   e.end->grace = m.how.grace;
   self->tell(e.worker.handle(), *e.end);
+  if (e.deaths.aside())
+    show_pod(self, e);
 }
 
 found_pods pods_like(const manager_state& s, const find_pods& m) {
@@ -261,11 +309,7 @@ manager_actor::behavior_type manager(pointer self, const manager_settings& with)
       for (; at != end; ++at)
         self->tell(at->second.worker.handle(), look_again{});
     },
-    [self](const worker_started& m) {
-      auto found = self->state.pods.find(m.uid);
-      if (found != self->state.pods.end())
-        brief(self, found->second);
-    },
+    [self](const worker_started& m) { greet(self, m); },
     [self](const pod_finished& m) { forget(self, m.uid); },
     [self](const find_pods& m) -> kernel::reply<found_pods> { return pods_like(self->state, m); },
     [self](const evict_pod& m) { evict(self, m); },
@@ -277,6 +321,7 @@ manager_actor::behavior_type manager(pointer self, const manager_settings& with)
     },
     [self](const housekeeping&) {
       subscribe(self);
+      resume_rested(self);
       auto& s = self->state;
       if (s.pods_known && (!s.orphans_known || ++s.rounds % orphan_rounds == 0))
         look_for_orphans(self);

@@ -5,6 +5,7 @@
 #include "actors/kernel/actor.hpp"
 #include "actors/kubelet/manager.hpp"
 #include "actors/kubelet/node/admission.hpp"
+#include "actors/kubelet/pod/aside.hpp"
 
 namespace troupe::kubelet::managing {
 
@@ -15,6 +16,7 @@ struct entry {
   std::string child;      // its worker's name, who runs or refuses it; empty: not judged yet
   bool gone = false;      // the API has forgotten it
   std::optional<end_pod> end;
+  death_record deaths{}; // of its worker
 };
 
 struct manager_state {
@@ -25,6 +27,7 @@ struct manager_state {
   std::set<std::string> statics;                       // uids, like the next two
   std::set<std::string> deferred;                      // they wait for room to grow
   std::set<std::string> device_users;
+  std::set<std::string> resting; // set aside, and to be tried again
   tenancy room;
   std::map<std::string, service> services;
   revision pods_told{};

@@ -95,6 +95,8 @@ using worker_actor = caf::typed_actor< //
 struct worker_started {
   using local_only = void;
   std::string uid;
+  std::string path;       // the actor's
+  std::string last_death; // of the incarnation before; empty: there was none
 };
 /// Nothing of the pod is left on this node.
 struct pod_finished {

@@ -6,12 +6,15 @@
 
 #include <algorithm>
 #include <fnmatch.h>
+#include <set>
 
 namespace troupe::kubelet {
 
 namespace {
 
 using json = nlohmann::json;
+
+constexpr std::size_t most_credentials = 100; // that one pull tries
 
 /// The registry and path of an image: "docker.io/library/x" for "x".
 std::string full_name(std::string_view image) {
@@ -53,9 +56,12 @@ bool covers(std::string_view registry, std::string_view image) {
 }
 
 runtime::credentials credentials_of(const json& entry) {
-  runtime::credentials out{entry.value("username", std::string()),
-                           entry.value("password", std::string())};
-  auto both = from_base64(entry.value("auth", std::string()));
+  auto field = [&](const char* key) {
+    auto found = entry.find(key);
+    return found != entry.end() && found->is_string() ? found->get<std::string>() : std::string();
+  };
+  runtime::credentials out{field("username"), field("password")};
+  auto both = from_base64(field("auth"));
   if (auto colon = both.find(':'); out.user.empty() && colon != std::string::npos)
     out = {both.substr(0, colon), both.substr(colon + 1)};
   return out;
@@ -66,8 +72,8 @@ json entries_in(const std::string& key, const std::string& text) {
   auto tree = json::parse(text, nullptr, false);
   if (!tree.is_object() || (key != ".dockerconfigjson" && key != ".dockercfg"))
     return json::object();
-  auto out = key == ".dockercfg" ? tree : tree.value("auths", json::object());
-  return out.is_object() ? out : json::object();
+  auto& out = key == ".dockercfg" ? tree : tree["auths"]; // no copy: that recurses, however deep
+  return out.is_object() ? std::move(out) : json::object();
 }
 
 } // namespace
@@ -76,9 +82,10 @@ std::vector<runtime::credentials> credentials_for(const pod& p, std::string_view
                                                   const references& known) {
   auto name = full_name(image);
   std::vector<std::pair<std::size_t, runtime::credentials>> matching;
+  std::set<std::string_view> read;
   for (const auto& secret : p.pull_secrets) {
     auto found = known.find({true, secret});
-    if (found == known.end())
+    if (found == known.end() || !read.insert(secret).second)
       continue;
     for (const auto& [key, text] : found->second) {
       const auto entries = entries_in(key, text);
@@ -91,7 +98,7 @@ std::vector<runtime::credentials> credentials_for(const pod& p, std::string_view
                    [](const auto& a, const auto& b) { return a.first > b.first; });
   std::vector<runtime::credentials> out;
   for (auto& [length, one] : matching)
-    if (std::find(out.begin(), out.end(), one) == out.end())
+    if (out.size() < most_credentials && std::find(out.begin(), out.end(), one) == out.end())
       out.push_back(std::move(one));
   return out;
 }

@@ -23,15 +23,6 @@ failure missing(bool secret, const std::string& name) {
   return unusable((secret ? "secret \"" : "configmap \"") + name + "\" not found");
 }
 
-/// Sets or replaces, keeping the first place.
-void set(variables& in, const std::string& name, std::string value) {
-  auto found = std::find_if(in.begin(), in.end(), [&](const auto& v) { return v.first == name; });
-  if (found == in.end())
-    in.emplace_back(name, std::move(value));
-  else
-    found->second = std::move(value);
-}
-
 std::string upper(std::string_view name) {
   std::string out;
   for (unsigned char c : name)
@@ -117,6 +108,26 @@ void add_service(const service& s, variables& out) {
   }
 }
 
+result<scope> service_variables(const pod& p, const std::vector<service>& services,
+                                allowance& room) {
+  scope out;
+  for (const auto& s : services) {
+    auto api = s.ns == "default" && s.name == "kubernetes";
+    auto wanted = api || (p.service_links && s.ns == p.meta.ns);
+    if (!wanted || s.ports.empty() || s.address.empty() || s.address == "None")
+      continue;
+    variables its;
+    add_service(s, its);
+    auto title = "the variables of Service " + s.name + " (enableServiceLinks)";
+    for (auto& [name, value] : its) {
+      CHECK_RETURN(room.take(name.size() + value.size(), title));
+      if (out.find(name) == nullptr)
+        out.set(name, std::move(value));
+    }
+  }
+  return out;
+}
+
 } // namespace
 
 std::set<reference> needed(const pod& p) {
@@ -136,24 +147,11 @@ std::set<reference> needed(const pod& p) {
   return out;
 }
 
-variables service_variables(const pod& p, const std::vector<service>& services) {
-  variables out;
-  for (const auto& s : services) {
-    auto api = s.ns == "default" && s.name == "kubernetes";
-    auto wanted = api || (p.service_links && s.ns == p.meta.ns);
-    if (wanted && !s.ports.empty() && !s.address.empty() && s.address != "None")
-      add_service(s, out);
-  }
-  return out;
-}
-
 result<std::string> field_of(const pod& p, std::string_view path, const surroundings& around) {
   const std::map<std::string_view, std::string> plain = {
     {"metadata.name", p.meta.name},
     {"metadata.namespace", p.meta.ns},
     {"metadata.uid", p.meta.uid},
-    {"metadata.labels", lines_of(p.meta.labels)},
-    {"metadata.annotations", lines_of(p.meta.annotations)},
     {"spec.nodeName", around.node},
     {"spec.serviceAccountName", p.service_account},
     {"status.hostIP", around.host_address},
@@ -164,11 +162,14 @@ result<std::string> field_of(const pod& p, std::string_view path, const surround
   if (auto found = plain.find(path); found != plain.end())
     return found->second;
   for (auto [field, map] : {std::pair{"metadata.labels", &p.meta.labels},
-                            std::pair{"metadata.annotations", &p.meta.annotations}})
+                            std::pair{"metadata.annotations", &p.meta.annotations}}) {
+    if (path == field)
+      return lines_of(*map);
     if (auto key = subscript(path, field)) {
       auto found = map->find(*key);
       return found == map->end() ? std::string() : found->second;
     }
+  }
   return unusable("unsupported fieldPath: " + std::string(path));
 }
 
@@ -235,9 +236,10 @@ result<std::optional<std::string>> value_of(const pod& p, const container& c, co
 
 } // namespace
 
-result<variables> environment_of(const pod& p, const container& c, const references& known,
-                                 const std::vector<service>& services, const surroundings& around) {
-  variables out;
+result<scope> environment_of(const pod& p, const container& c, const references& known,
+                             const std::vector<service>& services, const surroundings& around,
+                             allowance& room) {
+  scope out;
   for (const auto& from : c.env_from) {
     auto object = known.find({from.secret, from.name});
     if (object == known.end()) {
@@ -245,62 +247,30 @@ result<variables> environment_of(const pod& p, const container& c, const referen
         continue;
       return missing(from.secret, from.name);
     }
-    for (const auto& [key, value] : object->second)
-      set(out, from.prefix + key, value);
+    auto title = "envFrom " + kind_of(from.secret) + " " + from.name;
+    for (const auto& [key, value] : object->second) {
+      CHECK_RETURN(room.take(from.prefix.size() + key.size() + value.size(), title));
+      out.set(from.prefix + key, value);
+    }
   }
-  auto service_env = service_variables(p, services);
+  OR_RETURN(auto of_services, service_variables(p, services, room));
+  const expansion expand{.own = out, .room = room, .others = &of_services};
   for (const auto& v : c.env) {
+    auto title = "variable " + v.name;
     if (const auto* literal = std::get_if<std::string>(&v.value)) {
-      variables all;
-      if (literal->find("$(") != std::string::npos) {
-        all = out; // the first of a name counts: the pod's own hide those of Services
-        all.insert(all.end(), service_env.begin(), service_env.end());
-      }
-      set(out, v.name, expand(*literal, all));
+      OR_RETURN(auto text, expand.of(*literal, title));
+      out.set(v.name, std::move(text));
       continue;
     }
     OR_RETURN(auto value, value_of(p, c, v, known, around));
-    if (value)
-      set(out, v.name, *std::move(value));
+    if (!value)
+      continue;
+    CHECK_RETURN(room.take(value->size(), title));
+    out.set(v.name, *std::move(value));
   }
-  std::set<std::string> taken;
-  for (const auto& [name, value] : out)
-    taken.insert(name);
-  for (auto& [name, value] : service_env)
-    if (taken.insert(name).second)
-      out.emplace_back(name, std::move(value));
-  return out;
-}
-
-std::string expand(std::string_view text, const variables& known, std::set<std::string>* unset) {
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '$' || i + 1 == text.size()) {
-      out += text[i];
-      continue;
-    }
-    auto next = text[i + 1];
-    if (next == '$') {
-      out += '$';
-      ++i;
-      continue;
-    }
-    auto end = next == '(' ? text.find(')', i) : std::string_view::npos;
-    if (end == std::string_view::npos) {
-      out += '$';
-      continue;
-    }
-    auto name = text.substr(i + 2, end - i - 2);
-    auto found =
-      std::find_if(known.begin(), known.end(), [&](const auto& v) { return v.first == name; });
-    if (unset != nullptr && (found == known.end() || found->second.empty()))
-      unset->emplace(name);
-    if (found == known.end())
-      out += text.substr(i, end - i + 1);
-    else
-      out += found->second;
-    i = end;
-  }
+  for (const auto& [name, value] : of_services.all())
+    if (out.find(name) == nullptr)
+      out.set(name, value);
   return out;
 }
 

@@ -2,6 +2,7 @@
 // around it.
 #pragma once
 
+#include "actors/kubelet/pod/expansion.hpp"
 #include "actors/kubelet/pod/view.hpp"
 #include "runtime/base/types.hpp"
 
@@ -50,29 +51,22 @@ struct surroundings {
   amounts allocatable;                // of the node: what a missing limit stands for
 };
 
-using variables = std::vector<std::pair<std::string, std::string>>;
-
-/// NAME_SERVICE_HOST and their like: default/kubernetes always, the namespace's others when wanted.
-variables service_variables(const pod& p, const std::vector<service>& services);
-
 /// A value of the pod by its path ("metadata.labels['app']"); invalid when there is no such field.
 result<std::string> field_of(const pod& p, std::string_view path, const surroundings& around);
 /// A container's own request or limit, rounded up to the divisor.
 result<std::string> resource_of(const pod& p, const container& c, const from_resource& what,
                                 const surroundings& around);
 
-/// In order, later ones last; a failure says in Kubernetes' words what is missing.
-result<variables> environment_of(const pod& p, const container& c, const references& known,
-                                 const std::vector<service>& services, const surroundings& around);
+/// In order, later ones last; then NAME_SERVICE_HOST and their like: of default/kubernetes always,
+/// of the namespace's other Services when wanted. A failure says in Kubernetes' words what is
+/// missing, or at which variable `room` ended.
+result<scope> environment_of(const pod& p, const container& c, const references& known,
+                             const std::vector<service>& services, const surroundings& around,
+                             allowance& room);
 
 /// Who to be at the registry of `image`, in turn: all that match of the pod's imagePullSecrets
 /// (.dockerconfigjson and .dockercfg), the longest first; nothing: nobody.
 std::vector<runtime::credentials> credentials_for(const pod& p, std::string_view image,
                                                   const references& known);
-
-/// Replaces $(NAME); $$(NAME) is $(NAME) as text; what is unknown stays as it is. `unset` gets the
-/// names that have no value.
-std::string expand(std::string_view text, const variables& known,
-                   std::set<std::string>* unset = nullptr);
 
 } // namespace troupe::kubelet

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 
 namespace troupe::kubelet {
 
@@ -13,8 +14,9 @@ namespace {
 constexpr std::size_t longest_hostname = 63;
 
 void append_new(std::vector<std::string>& to, const std::vector<std::string>& more) {
+  std::set<std::string> there(to.begin(), to.end());
   for (const auto& one : more)
-    if (std::find(to.begin(), to.end(), one) == to.end())
+    if (there.insert(one).second)
       to.push_back(one);
 }
 
@@ -38,13 +40,14 @@ runtime::dns_config dns_of(const pod& p, const node_facts& node) {
     out = node.own_dns;
   append_new(out.servers, p.dns_servers);
   append_new(out.searches, p.dns_searches);
-  for (const auto& option : p.dns_options) {
-    auto text = option.value ? option.name + ":" + *option.value : option.name;
-    std::erase_if(out.options, [&](const auto& old) {
-      return old == option.name || old.starts_with(option.name + ":");
-    });
-    out.options.push_back(text);
-  }
+  std::map<std::string_view, const dns_option*> last; // of each name
+  for (const auto& option : p.dns_options)
+    last[option.name] = &option;
+  std::erase_if(out.options,
+                [&](std::string_view old) { return last.contains(old.substr(0, old.find(':'))); });
+  for (const auto& option : p.dns_options)
+    if (last.at(option.name) == &option)
+      out.options.push_back(option.value ? option.name + ":" + *option.value : option.name);
   return out;
 }
 
@@ -218,7 +221,7 @@ runtime::sandbox_config make_sandbox(const pod& p, const node_facts& node, std::
     for (const auto* list : {&p.init, &p.containers})
       for (const auto& c : *list)
         for (const auto& port : c.ports)
-          if (port.host_port != 0)
+          if (port.host_port != 0 && !takes_own_port(p, port, node)) // of a pod admitted earlier
             out.ports.push_back(
               {protocol_of(port.protocol), port.number, port.host_port, port.host_ip});
   out.labels = labels_of(p);
@@ -262,25 +265,46 @@ runtime::resources resources_of(const pod& p, const container& c, std::uint64_t 
   return out;
 }
 
-result<variables> variables_of(const container_inputs& in) {
+namespace {
+
+/// Adds its variables, and all that is expanded with them.
+result<void> add_expanded(const container_inputs& in, allowance& room, made_container& to) {
   surroundings around{in.node.name, in.node.address, in.addresses, in.node.allocatable};
   if (in.p.host_network)
     around.addresses = {in.node.address};
-  return environment_of(in.p, in.c, in.known, in.services, around);
+  OR_RETURN(auto env, environment_of(in.p, in.c, in.known, in.services, around, room));
+  const expansion expand{.own = env, .room = room};
+  for (const auto& word : in.c.command) {
+    OR_RETURN(to.config.command.emplace_back(), expand.of(word, "command"));
+  }
+  for (const auto& word : in.c.args) {
+    OR_RETURN(to.config.args.emplace_back(), expand.of(word, "args"));
+  }
+  to.config.env = env.all();
+  return add_mounts(in, env, room, to);
 }
 
-result<runtime::container_config> make_container(const container_inputs& in) {
-  runtime::container_config out;
+/// What the pod says once and each of its containers repeats.
+result<void> count_repeated(const runtime::container_config& of, allowance& room) {
+  for (const auto& [key, value] : of.labels)
+    CHECK_RETURN(room.take(key.size() + value.size(), "the pod's labels"));
+  const auto& s = of.security;
+  return room.take(s.groups.size() * sizeof(std::int64_t) + s.seccomp.path.size()
+                     + s.apparmor.path.size() + s.se_linux.user.size() + s.se_linux.role.size()
+                     + s.se_linux.type.size() + s.se_linux.level.size(),
+                   "securityContext");
+}
+
+} // namespace
+
+result<made_container> make_container(const container_inputs& in, allowance& room) {
+  made_container made;
+  CHECK_RETURN(add_expanded(in, room, made));
+  auto& out = made.config;
   out.name = in.c.name;
   out.attempt = in.attempt;
   out.image = in.image.id;
-  OR_RETURN(out.env, variables_of(in));
-  for (const auto& word : in.c.command)
-    out.command.push_back(expand(word, out.env));
-  for (const auto& word : in.c.args)
-    out.args.push_back(expand(word, out.env));
   out.working_dir = in.c.working_dir;
-  OR_RETURN(out.mounts, mounts_of(in));
   OR_RETURN(out.security, security_of(in.p, in.c, in.image, in.node));
   out.labels = labels_of(in.p);
   out.labels[runtime::label::container_name] = in.c.name;
@@ -298,7 +322,8 @@ result<runtime::container_config> make_container(const container_inputs& in) {
   out.ends = !is_sidecar(in.c)
              && std::any_of(in.p.init.begin(), in.p.init.end(),
                             [&](const auto& one) { return one.name == in.c.name; });
-  return out;
+  CHECK_RETURN(count_repeated(out, room));
+  return made;
 }
 
 bool is_plain(const volume& v) { return v.source == "emptyDir" || v.source == "hostPath"; }

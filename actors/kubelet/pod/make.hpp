@@ -30,6 +30,7 @@ struct node_facts {
   std::uint64_t memory_bytes = 0;
   amounts allocatable;
   std::vector<std::int64_t> page_sizes; // bytes of each kind of huge pages that the machine knows
+  std::vector<std::uint16_t> own_ports; // TCP ports of Troupe on this machine: for no hostPort
 };
 
 std::string log_directory(const pod& p, const node_facts& node);
@@ -66,22 +67,29 @@ struct container_inputs {
   const std::vector<service>& services;
   const std::vector<std::string>& addresses; // the sandbox's
 };
-/// Fails with the message of a CreateContainerConfigError.
-result<runtime::container_config> make_container(const container_inputs& in);
-result<variables> variables_of(const container_inputs& in);
+/// A container as the runtime is told of it.
+struct made_container {
+  runtime::container_config config;
+  std::vector<runtime::subpath_to_mount> subpaths; // parts of volumes, to be bound before
+};
+/// Fails with the message of a CreateContainerConfigError, also when `room` ends.
+result<made_container> make_container(const container_inputs& in, allowance& room);
 
-/// mounts.cpp
-result<std::vector<runtime::mount>> mounts_of(const container_inputs& in);
-/// What is to be bound before: each part of a volume that the container mounts.
-result<std::vector<runtime::subpath_to_mount>> subpaths_of(const container_inputs& in);
+/// mounts.cpp: fills in `to.config.mounts` and `to.subpaths`.
+result<void> add_mounts(const container_inputs& in, const scope& env, allowance& room,
+                        made_container& to);
 
 /// security.cpp
 runtime::namespaces namespaces_of(const pod& p);
 std::vector<std::int64_t> groups_of(const pod& p);
-/// Fails when the processes would be root although they must not.
+/// Fails when the processes would be root although they must not, would see an unmasked /proc as
+/// users of the node, or the seccomp profile lies outside of the node's folder of profiles.
 result<runtime::security> security_of(const pod& p, const container& c, const runtime::image& image,
                                       const node_facts& node);
-/// Why this node must not run the pod: an unsafe sysctl, a profile that nobody would enforce.
+/// Whether the port's hostPort would divert the connections of the kubelet or of a master.
+bool takes_own_port(const pod& p, const container_port& port, const node_facts& node);
+/// Why this node must not run the pod: an unsafe sysctl, a profile that nobody would enforce, a
+/// hostPort that is the cluster's own.
 std::optional<waiting> forbidden(const pod& p, const node_facts& node);
 
 /// Limits and weights of a container.

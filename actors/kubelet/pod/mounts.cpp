@@ -1,19 +1,13 @@
 // What a container sees of its pod's volumes, and where.
 #include "actors/kubelet/pod/make.hpp"
+#include "actors/kubelet/pod/paths.hpp"
 #include "actors/kubelet/pod/volumes.hpp"
 
-#include <algorithm>
-#include <filesystem>
+#include <map>
 
 namespace troupe::kubelet {
 
 namespace {
-
-const volume* volume_of(const pod& p, const volume_mount& m) {
-  auto v = std::find_if(p.volumes.begin(), p.volumes.end(),
-                        [&](const auto& one) { return one.name == m.name; });
-  return v == p.volumes.end() ? nullptr : &*v;
-}
 
 bool is_partial(const volume_mount& m) { return !m.sub_path.empty() || !m.sub_path_expr.empty(); }
 
@@ -37,36 +31,42 @@ runtime::mount::recursion recursion_of(const volume_mount& m) {
                                              : mount::recursion::no;
 }
 
-result<std::string> path_below(const volume_mount& m, const variables& env) {
-  auto bad = [](std::string message) {
-    return failure{.reason = reason::invalid, .message = std::move(message)};
-  };
-  std::set<std::string> unset;
-  auto out = m.sub_path_expr.empty() ? m.sub_path : expand(m.sub_path_expr, env, &unset);
-  if (!unset.empty())
-    return bad("missing value for " + *unset.begin() + " in the subPathExpr of volumeMount \""
-               + m.name + "\"");
-  auto path = std::filesystem::path(out);
-  if (path.is_absolute())
-    return bad("subPath \"" + out + "\" must not be an absolute path");
-  if (std::find(path.begin(), path.end(), "..") != path.end())
-    return bad("subPath \"" + out + "\" must not contain '..'");
+result<std::string> path_below(const volume_mount& m, const scope& env, allowance& room) {
+  auto out = m.sub_path;
+  if (!m.sub_path_expr.empty()) {
+    const expansion expand{.own = env, .room = room, .strict = true};
+    OR_RETURN(out, expand.of(m.sub_path_expr, "the subPathExpr of volumeMount \"" + m.name + "\""));
+  }
+  CHECK_RETURN(check_below("subPath", out));
   return out;
 }
 
 } // namespace
 
-result<std::vector<runtime::mount>> mounts_of(const container_inputs& in) {
-  std::vector<runtime::mount> out;
+result<void> add_mounts(const container_inputs& in, const scope& env, allowance& room,
+                        made_container& to) {
+  std::map<std::string_view, const volume*> by_name;
+  for (const auto& v : in.p.volumes)
+    by_name.emplace(v.name, &v);
+  auto& out = to.config.mounts;
   auto own_hosts = false;
   auto own_message = false;
   for (const auto& m : in.c.mounts) {
-    const auto* v = volume_of(in.p, m);
-    if (v == nullptr)
+    if (!by_name.contains(m.name))
       return failure{.reason = reason::invalid, .message = "no volume is named " + m.name};
+    const auto* v = by_name.at(m.name);
+    auto directory = volume_directory(in.p, *v, in.node);
+    CHECK_RETURN(room.take(directory.size() + m.path.size(), "volumeMount " + m.name));
+    if (is_partial(m)) {
+      OR_RETURN(auto below, path_below(m, env, room));
+      to.subpaths.push_back({.volume = directory,
+                             .below = below,
+                             .at = subpath_place(in, m),
+                             .shared = m.propagation == "Bidirectional"});
+    }
     out.push_back(
       {.container_path = m.path,
-       .host_path = is_partial(m) ? subpath_place(in, m) : volume_directory(in.p, *v, in.node),
+       .host_path = is_partial(m) ? subpath_place(in, m) : directory,
        .read_only = m.read_only || !is_plain(*v), // what is shown is the kubelet's alone to write
        .spread = spread_of(m),
        .read_only_below = recursion_of(m),
@@ -82,23 +82,7 @@ result<std::vector<runtime::mount>> mounts_of(const container_inputs& in) {
   if (!own_hosts && has_own_hosts(in.p))
     out.push_back(
       {.container_path = "/etc/hosts", .host_path = hosts_file(in.p, in.node), .relabel = true});
-  return out;
-}
-
-result<std::vector<runtime::subpath_to_mount>> subpaths_of(const container_inputs& in) {
-  std::vector<runtime::subpath_to_mount> out;
-  for (const auto& m : in.c.mounts) {
-    const auto* v = volume_of(in.p, m);
-    if (v == nullptr || !is_partial(m))
-      continue;
-    OR_RETURN(auto env, variables_of(in));
-    OR_RETURN(auto below, path_below(m, env));
-    out.push_back({.volume = volume_directory(in.p, *v, in.node),
-                   .below = below,
-                   .at = subpath_place(in, m),
-                   .shared = m.propagation == "Bidirectional"});
-  }
-  return out;
+  return {};
 }
 
 } // namespace troupe::kubelet

@@ -1,5 +1,6 @@
 // Who the processes of a container are, and what they are kept from.
 #include "actors/kubelet/pod/make.hpp"
+#include "actors/kubelet/pod/paths.hpp"
 
 #include <algorithm>
 
@@ -23,13 +24,17 @@ const std::vector<std::string> safe_sysctls = {
   "net.ipv4.tcp_keepalive_time",      "net.ipv4.tcp_rmem",
   "net.ipv4.tcp_syncookies",          "net.ipv4.tcp_wmem"};
 
-runtime::seccomp seccomp_of(const pod& p, const container& c, const node_facts& node) {
+result<runtime::seccomp> seccomp_of(const pod& p, const container& c, const node_facts& node) {
   const auto& from = c.security.seccomp.type.empty() ? p.security.seccomp : c.security.seccomp;
   if (c.security.privileged || from.type.empty() || from.type == "Unconfined")
-    return {};
-  if (from.type == "Localhost")
-    return {runtime::seccomp::profile::localhost, node.seccomp_root + "/" + from.path};
-  return {runtime::seccomp::profile::runtime_default, {}};
+    return runtime::seccomp{};
+  if (from.type != "Localhost")
+    return runtime::seccomp{runtime::seccomp::profile::runtime_default, {}};
+  // A slash in front leads nowhere else: the path is appended to the folder of profiles.
+  auto start = std::min(from.path.find_first_not_of('/'), from.path.size());
+  CHECK_RETURN(check_below("seccompProfile.localhostProfile", from.path.substr(start)));
+  return runtime::seccomp{runtime::seccomp::profile::localhost,
+                          node.seccomp_root + "/" + from.path};
 }
 
 const security_profile& apparmor_profile(const pod& p, const container& c) {
@@ -119,15 +124,23 @@ result<runtime::security> security_of(const pod& p, const container& c, const ru
   }
   out.groups = groups_of(p);
   out.only_these_groups = p.only_these_groups;
-  out.seccomp = seccomp_of(p, c, node);
+  OR_RETURN(out.seccomp, seccomp_of(p, c, node));
   out.apparmor = apparmor_of(p, c);
   out.se_linux = own.se_linux == runtime::se_linux{} ? pods.se_linux : own.se_linux;
   out.namespaces = namespaces_of(p);
+  if (own.unmasked_proc && !own.privileged && !p.own_users)
+    return failure{reason::invalid, "procMount Unmasked would open the node's /proc to the "
+                                    "container: set hostUsers to false, or remove procMount"};
   if (!own.privileged && !own.unmasked_proc) {
     out.masked_paths = masked;
     out.readonly_paths = read_only;
   }
   return out;
+}
+
+bool takes_own_port(const pod& p, const container_port& port, const node_facts& node) {
+  return !p.host_network && port.protocol == "TCP"
+         && std::ranges::count(node.own_ports, port.host_port) != 0;
 }
 
 std::optional<waiting> forbidden(const pod& p, const node_facts& node) {
@@ -148,6 +161,13 @@ std::optional<waiting> forbidden(const pod& p, const node_facts& node) {
       if (const auto& profile = apparmor_profile(p, c);
           !node.apparmor && !profile.type.empty() && profile.type != "Unconfined")
         return waiting{"AppArmor", "Cannot enforce AppArmor: AppArmor is not enabled on the host"};
+  for (const auto* list : {&p.init, &p.containers})
+    for (const auto& c : *list)
+      for (const auto& port : c.ports)
+        if (takes_own_port(p, port, node))
+          return waiting{"HostPortReserved",
+                         "hostPort " + std::to_string(port.host_port)
+                           + " is where this node serves the cluster itself: choose another"};
   return std::nullopt;
 }
 

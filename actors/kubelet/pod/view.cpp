@@ -75,10 +75,11 @@ amounts read_amounts(const json& in) {
     auto parsed = api::quantity::parse(found.is_string() ? found.get<std::string>() : found.dump());
     return parsed ? *parsed : api::quantity();
   };
-  amounts out{of("cpu").milli(), of("memory").units(), of("ephemeral-storage").units()};
+  auto units = [&](const char* key) { return amounts::bounded(of(key).units()); };
+  amounts out{amounts::bounded(of("cpu").milli()), units("memory"), units("ephemeral-storage")};
   for (const auto& [name, amount] : in.items())
     if (name.starts_with("hugepages-") || name.find('/') != std::string::npos)
-      out.others[name] = of(name.c_str()).units();
+      out.others[name] = units(name.c_str());
   return out;
 }
 

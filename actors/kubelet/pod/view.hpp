@@ -7,6 +7,7 @@
 #include "config/base/result.hpp"
 #include "runtime/base/types.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -76,12 +77,16 @@ struct amounts {
   std::int64_t ephemeral_bytes = 0;
   std::map<std::string, std::int64_t> others; // hugepages-2Mi in bytes, example.com/gpu in pieces
   bool operator==(const amounts&) const = default;
+  /// Stored pods may say anything. Within 0 and this, no sum or product of the kubelet overflows.
+  static std::int64_t bounded(std::int64_t amount) {
+    return std::clamp<std::int64_t>(amount, 0, std::int64_t{1} << 52U);
+  }
   amounts& operator+=(const amounts& more) {
-    cpu_milli += more.cpu_milli;
-    memory_bytes += more.memory_bytes;
-    ephemeral_bytes += more.ephemeral_bytes;
+    cpu_milli = bounded(cpu_milli + more.cpu_milli);
+    memory_bytes = bounded(memory_bytes + more.memory_bytes);
+    ephemeral_bytes = bounded(ephemeral_bytes + more.ephemeral_bytes);
     for (const auto& [name, amount] : more.others)
-      others[name] += amount;
+      others[name] = bounded(others[name] + amount);
     return *this;
   }
 };

@@ -1,6 +1,7 @@
 #include "actors/kubelet/pod/volumes.hpp"
 
 #include "actors/kubelet/pod/huge_pages.hpp"
+#include "actors/kubelet/pod/paths.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -35,8 +36,8 @@ std::optional<std::int64_t> common_user(const pod& p) {
 class gatherer {
 public:
   gatherer(const pod& p, const volume& v, const references& known, const surroundings& around,
-           const held_tokens& tokens)
-      : pod_(p), volume_(v), known_(known), around_(around), tokens_(tokens) {}
+           const held_tokens& tokens, allowance& room)
+      : pod_(p), volume_(v), known_(known), around_(around), tokens_(tokens), room_(room) {}
 
   result<std::vector<runtime::file_to_write>> run() {
     auto source = json::parse(volume_.json, nullptr, false);
@@ -64,16 +65,38 @@ private:
     return unusable(volume_, "a projected " + kind + " is not supported by this kubelet");
   }
 
-  /// What is text and what is not.
-  std::optional<std::map<std::string, std::string>> all_keys(reference of) const {
-    auto text = known_.find(of);
-    if (text == known_.end())
-      return std::nullopt;
-    auto out = text->second;
-    of.binary = true;
-    if (auto bytes = known_.find(of); bytes != known_.end())
-      out.insert(bytes->second.begin(), bytes->second.end());
-    return out;
+  /// The only way into `files_`.
+  result<void> add_file(runtime::file_to_write file) {
+    auto done = check_file_path(file.path);
+    if (done)
+      done = room_.take(file.path.size() + file.content.size(), "file " + file.path);
+    if (!done)
+      return unusable(volume_, done.error().message);
+    files_.push_back(std::move(file));
+    return {};
+  }
+
+  /// The value of a key, be it text or not; null: there is none.
+  const std::string* value_at(reference of, const std::string& key) const {
+    for (auto binary : {false, true}) {
+      of.binary = binary;
+      if (auto keys = known_.find(of); keys != known_.end())
+        if (auto found = keys->second.find(key); found != keys->second.end())
+          return &found->second;
+    }
+    return nullptr;
+  }
+
+  result<void> add_all_keys(reference of) {
+    auto before = std::ssize(files_);
+    for (auto binary : {false, true}) {
+      of.binary = binary;
+      if (auto keys = known_.find(of); keys != known_.end())
+        for (const auto& [key, value] : keys->second)
+          CHECK_RETURN(add_file({key, *value_at(of, key), mode_}));
+    }
+    std::ranges::sort(files_.begin() + before, files_.end(), {}, &runtime::file_to_write::path);
+    return {};
   }
 
   result<void> add_keys(bool secret, const json& source) {
@@ -81,28 +104,24 @@ private:
     if (ref.name.empty())
       ref.name = source.value("secretName", std::string());
     auto optional = source.value("optional", false);
-    auto object = all_keys(ref);
-    if (!object) {
+    if (!known_.contains(ref)) {
       if (optional)
         return {};
       return unusable(volume_, (secret ? "secret \"" : "configmap \"") + ref.name + "\" not found");
     }
-    if (!source.contains("items")) {
-      for (const auto& [key, value] : *object)
-        files_.push_back({key, value, mode_});
-      return {};
-    }
+    if (!source.contains("items"))
+      return add_all_keys(ref);
     for (const auto& item : source["items"]) {
       auto key = item.value("key", std::string());
-      auto found = object->find(key);
-      if (found == object->end()) {
+      const auto* found = value_at(ref, key);
+      if (found == nullptr) {
         if (optional)
           continue;
         return unusable(volume_, (secret ? "references non-existent secret key: "
                                          : "references non-existent config key: ")
                                    + key);
       }
-      files_.push_back({item.value("path", key), found->second, item.value("mode", mode_)});
+      CHECK_RETURN(add_file({item.value("path", key), *found, item.value("mode", mode_)}));
     }
     return {};
   }
@@ -114,9 +133,8 @@ private:
                       "failed to fetch token: "
                         + (held == tokens_.end() ? "it was not asked for" : held->second.problem));
     auto user = common_user(pod_);
-    files_.push_back({source.value("path", std::string("token")), held->second.text,
-                      user || pod_.fs_group ? 0600 : mode_, user.value_or(0)});
-    return {};
+    return add_file({source.value("path", std::string("token")), held->second.text,
+                     user || pod_.fs_group ? 0600 : mode_, user.value_or(0)});
   }
 
   result<void> add_fields(const json& source) {
@@ -135,7 +153,7 @@ private:
           return unusable(volume_, "the pod has no container");
         OR_RETURN(text, resource_of(pod_, pod_.containers.front(), what, around_));
       }
-      files_.push_back({path, std::move(text), item.value("mode", mode_)});
+      CHECK_RETURN(add_file({path, std::move(text), item.value("mode", mode_)}));
     }
     return {};
   }
@@ -145,6 +163,7 @@ private:
   const references& known_;
   const surroundings& around_;
   const held_tokens& tokens_;
+  allowance& room_;
   std::uint32_t mode_ = 0644;
   std::vector<runtime::file_to_write> files_;
 };
@@ -162,9 +181,13 @@ result<std::vector<runtime::content_to_show>> contents_of(const pod& p, const no
                                                           const held_tokens& tokens) {
   surroundings around{node.name, node.address, addresses, node.allocatable};
   std::vector<runtime::content_to_show> out;
+  auto room = allowance::of_volumes();
+  constexpr std::size_t cost_of_volume = 16U << 10U; // bytes: a directory, and often a mount
+  CHECK_RETURN(room.take(p.volumes.size() * cost_of_volume,
+                         std::to_string(p.volumes.size()) + " volumes, which count 16 KiB each"));
   for (const auto& v : p.volumes)
     if (shows_content(v)) {
-      OR_RETURN(auto files, gatherer(p, v, known, around, tokens).run());
+      OR_RETURN(auto files, gatherer(p, v, known, around, tokens, room).run());
       if (p.fs_group)
         for (auto& f : files)
           f.mode |= 0440U; // its group reads all
@@ -186,7 +209,13 @@ std::vector<runtime::directory_to_make> directories_of(const pod& p, const node_
 
 void leave_out(runtime::preparation& wanted, const runtime::preparation& made) {
   auto drop = [](auto& from, const auto& there) {
-    std::erase_if(from, [&](const auto& one) { return std::ranges::count(there, one) != 0; });
+    std::map<std::string_view, decltype(there.data())> by_path;
+    for (const auto& one : there)
+      by_path[one.path] = &one;
+    std::erase_if(from, [&](const auto& one) {
+      auto found = by_path.find(one.path);
+      return found != by_path.end() && *found->second == one;
+    });
   };
   drop(wanted.directories, made.directories);
   drop(wanted.contents, made.contents);

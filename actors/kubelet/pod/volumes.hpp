@@ -9,7 +9,7 @@ namespace troupe::kubelet {
 
 /// What must be there before containers are created. `addresses`: the sandbox's. Fails with a
 /// sentence for the pod's event when a volume is of a kind that is not supported, or what it shows
-/// does not exist.
+/// does not exist, lies outside of the volume or is more than a pod may have.
 result<runtime::preparation> preparation_of(const pod& p, const node_facts& node,
                                             const references& known,
                                             const std::vector<std::string>& addresses,

@@ -44,7 +44,7 @@ void clean(pointer self) {
   if (holds_disks(s))
     return release_disks(self, [self](step_end how) { finish(self, how); });
   const auto& node = *s.with->node;
-  auto what = s.object ? remains_of(s.spec, node) : remains_of_orphan(s.uid, node);
+  auto what = knows_spec(s) ? remains_of(s.spec, node) : remains_of_orphan(s.uid, node);
   what.logs = {node.log_root, s.uid}; // a kill may have left the link of a removed container
   auto machine = s.with->host;
   kernel::run(
@@ -359,7 +359,7 @@ worker_actor::behavior_type worker(pointer self, std::shared_ptr<const worker_se
   if (orphan)
     self->after(0ns, pod_timer{0});
   else
-    self->tell(s.with->manager, worker_started{s.uid});
+    self->tell(s.with->manager, worker_started{s.uid, self->path(), self->place().last_death});
   return {
     [self](const pod_is& m) { learn(self, m); },
     [self](const pod_is_gone&) {

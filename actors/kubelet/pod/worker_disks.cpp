@@ -37,7 +37,7 @@ void ask_mounter(pointer self, std::function<void(const result<mounting::volumes
 bool lacks_disks(const state& s) { return !s.mounts.places && names_disks(s); }
 
 bool holds_disks(const state& s) {
-  return !s.mounts.released && (s.object ? names_disks(s) : s.with->disk_driver != nullptr);
+  return !s.mounts.released && (knows_spec(s) ? names_disks(s) : s.with->disk_driver != nullptr);
 }
 
 void mount_disks(pointer self, step_done then) {

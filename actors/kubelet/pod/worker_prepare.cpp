@@ -1,38 +1,16 @@
 // How a worker makes ready what its containers need before they are created: their volumes, and
 // what the runtime is told of them. Later it keeps what follows ConfigMaps, Secrets and tokens.
-#include "actors/kubelet/pod/base64.hpp"
 #include "actors/kubelet/pod/volumes.hpp"
 #include "actors/kubelet/pod/worker_state.hpp"
 #include "actors/kubelet/requests.hpp"
 #include "config/api/peek.hpp"
 
-#include <nlohmann/json.hpp>
-
 namespace troupe::kubelet::work {
 
 namespace {
 
-using json = nlohmann::json;
-
 constexpr auto prepare_deadline = 30s;
 constexpr auto devices_deadline = 5min; // calls to plugins have shorter ones
-constexpr duration rare_look = 5min;
-
-/// The keys of a ConfigMap or Secret as bytes.
-references keys_of(const reference& of, const api::response& answer) {
-  references out = {{of, {}}};
-  auto object = answer.body ? json::parse(*answer.body, nullptr, false) : json();
-  auto take = [&](const char* field, bool encoded, std::map<std::string, std::string>& to) {
-    if (object.is_object() && object.contains(field) && object[field].is_object())
-      for (const auto& [key, value] : object[field].items())
-        if (value.is_string())
-          to[key] = encoded ? from_base64(value.get<std::string>()) : value.get<std::string>();
-  };
-  take("data", of.secret, out[of]);
-  if (!of.secret)
-    take("binaryData", true, out[{.secret = false, .name = of.name, .binary = true}]);
-  return out;
-}
 
 /// Differs, as good as surely, when anything that is shown does.
 std::size_t print_of(const std::vector<runtime::content_to_show>& all) {
@@ -44,13 +22,6 @@ std::size_t print_of(const std::vector<runtime::content_to_show>& all) {
       for (auto more : {hash(c.path), hash(f.path), hash(f.content), std::size_t{f.mode}})
         add(more);
   return out;
-}
-
-/// Every pod shows the cluster's CA, which hardly ever changes: that alone is seldom read again.
-bool refs_are_due(const state& s, const std::set<reference>& wanted, instant now) {
-  static const reference root_ca{false, "kube-root-ca.crt"};
-  auto rare = wanted.size() == 1 && s.known_refs.contains(root_ca);
-  return !rare || now - s.refs_read >= rare_look;
 }
 
 container_setup problem(std::string reason, const failure& why) {
@@ -87,7 +58,16 @@ struct prepared {
   container_setup setup;
 };
 
-prepared plan_container(const state& s, const container_to_make& what) {
+/// What the pod's other containers have left for this one.
+allowance room_for(state& s, const std::string& container_name) {
+  s.built.erase(container_name);
+  std::size_t spent = 0;
+  for (const auto& [name, bytes] : s.built)
+    spent += bytes;
+  return allowance::of_container(spent);
+}
+
+prepared plan_container(state& s, const container_to_make& what) {
   const auto* sandbox = current(s.seen);
   auto spec = s.spec;
   auto c = what.c;
@@ -106,16 +86,16 @@ prepared plan_container(const state& s, const container_to_make& what) {
   auto services = s.with->services->read();
   container_inputs in{spec,       c,            *s.with->node, what.attempt,
                       what.image, s.known_refs, *services,     sandbox->ips};
-  auto config = make_container(in);
-  if (!config)
-    return {{}, problem("CreateContainerConfigError", config.error())};
+  auto room = room_for(s, c.name);
+  auto made = make_container(in, room);
+  if (!made)
+    return {{}, problem("CreateContainerConfigError", made.error())};
+  s.built[c.name] = room.used();
+  auto* config = &made->config;
   config->devices = std::move(*devices);
   if (s.round != 0)
     config->labels[round_label] = std::to_string(s.round);
-  auto parts = subpaths_of(in);
-  if (!parts)
-    return {{}, problem("CreateContainerConfigError", parts.error())};
-  files->subpaths = std::move(*parts);
+  files->subpaths = std::move(made->subpaths);
   files->directories.push_back({log_directory(s.spec, *s.with->node) + "/" + what.c.name});
   add_message_file(s, what.c.name, what.attempt, *files);
   auto& spaces = config->security.namespaces;
@@ -202,37 +182,13 @@ void prepare_container(pointer self, container_to_make made,
   prepare_files(self, std::move(next.files), unless_outdated(self, std::move(go_on)));
 }
 
-void fetch_references(pointer self, std::function<void(result<void>)> then) {
-  auto& s = self->state;
-  auto wanted = needed(s.spec);
-  if (wanted.empty() || !refs_are_due(s, wanted, self->now()))
-    return then({});
-  auto open = std::make_shared<std::size_t>(wanted.size());
-  auto fresh = std::make_shared<references>();
-  auto why = std::make_shared<std::optional<failure>>();
-  for (const auto& ref : wanted) {
-    auto request =
-      get_request(node_user(s.with->node->name),
-                  {"", ref.secret ? "secrets" : "configmaps", s.spec.meta.ns, ref.name});
-    self->ask(s.with->api, client::call{std::move(request)}, client::call_deadline)
-      .then([self, ref, open, fresh, why, then](const result<client::called>& r) {
-        auto failed = r ? failure_in(r->answer) : std::optional(r.error());
-        if (!failed)
-          fresh->merge(keys_of(ref, r->answer));
-        else if (failed->reason != reason::not_found)
-          *why = std::move(failed);
-        if (--*open != 0)
-          return;
-        if (*why)
-          return then(std::move(**why));
-        self->state.known_refs = std::move(*fresh);
-        self->state.refs_read = self->now();
-        then({});
-      });
-  }
-}
-
 namespace {
+
+/// A running pod keeps the files that it has.
+void note_stale(pointer self, const failure& why) {
+  if (why.reason == reason::invalid && self->state.noted.insert("StaleVolumes").second)
+    note(self, true, "FailedMount", "The pod's volumes are not updated: " + why.message);
+}
 
 void show_again(pointer self) {
   auto& s = self->state;
@@ -240,7 +196,10 @@ void show_again(pointer self) {
   if (sandbox == nullptr)
     return;
   auto now = contents_of(s.spec, *s.with->node, s.known_refs, sandbox->ips, s.tokens);
-  if (!now || print_of(*now) == s.shown)
+  if (!now)
+    return note_stale(self, now.error());
+  s.noted.erase("StaleVolumes");
+  if (print_of(*now) == s.shown)
     return;
   runtime::preparation what;
   what.contents = std::move(*now);
@@ -264,6 +223,8 @@ void follow_contents(pointer self) {
       self->state.following = false;
       if (r)
         show_again(self);
+      else
+        note_stale(self, r.error());
     });
   });
 }

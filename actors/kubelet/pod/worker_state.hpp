@@ -45,6 +45,9 @@ struct state {
   bool at_rest = false; // it is over, and has given back all but its files
   references known_refs;
   instant refs_read{};
+  std::size_t refs_bytes = 0; // as an allowance counts them
+  result<void> refs_fit;      // a failure: they are more than a pod may have, and none is known
+  std::map<std::string, std::size_t> built; // bytes of each container's last configuration
   bool following = false; // they are being read again
   held_tokens tokens;
   disk_state mounts;
@@ -82,6 +85,9 @@ struct state {
   std::set<std::string> noted; // events that are told once: reason and container
 };
 using pointer = kernel::self_ptr<worker_actor, state>;
+
+/// Not of an orphan, nor of a pod that was set aside: those may have left anything.
+inline bool knows_spec(const state& s) { return !s.spec.containers.empty(); }
 
 /// How a step ended: the next one may follow; or look anew, at once or after a pause.
 enum class step_end : std::uint8_t { done, look, pause };
@@ -173,7 +179,15 @@ void prepare_container(pointer self, container_to_make made,
                        std::function<void(container_setup)> then);
 /// Writes files of ConfigMaps, Secrets and the pod's own fields that changed.
 void follow_contents(pointer self);
-/// Reads the ConfigMaps and Secrets that the pod names; `then` when all are answered.
+
+/// worker_references.cpp
+/// Begins the request of this number, from 0, and calls `ended` when it is answered, in a later
+/// message. False: there are no more.
+using turn = std::function<bool(std::size_t number, const std::function<void()>& ended)>;
+/// A few requests at a time, however many one pod needs; `then` after the last answer.
+void in_turns(turn begin, std::function<void()> then);
+/// Reads the ConfigMaps and Secrets that the pod names; `then` when all are answered. Fails with
+/// `invalid` when they are more than a pod may have.
 void fetch_references(pointer self, std::function<void(result<void>)> then);
 
 /// worker_disks.cpp

@@ -37,14 +37,14 @@ void fetch_tokens(pointer self, std::function<void()> then) {
     auto held = s.tokens.find(w);
     return held != s.tokens.end() && !is_due(held->second, self->now());
   });
-  if (wanted.empty())
-    return then();
-  auto open = std::make_shared<std::size_t>(wanted.size());
-  for (const auto& wish : wanted)
-    ask_for(self, wish, [open, then] {
-      if (--*open == 0)
-        then();
-    });
+  in_turns(
+    [self, due = std::vector(wanted.begin(), wanted.end())](std::size_t i,
+                                                            const std::function<void()>& ended) {
+      if (i < due.size())
+        ask_for(self, due[i], ended);
+      return i < due.size();
+    },
+    std::move(then));
 }
 
 } // namespace troupe::kubelet::work

@@ -35,13 +35,17 @@ void read_variables(pointer self, const container& c,
     return then(c);
   auto job = [machine = s.with->host, node = s.with->node, p = s.spec,
               out = c]() mutable -> result<container> {
-    for (auto& v : out.env)
-      if (auto* file = std::get_if<from_file>(&v.value))
-        if (auto done = read_variable(*machine, p, *node, *file);
-            !done && !(file->optional && done.error().reason == reason::not_found))
-          return failure{reason::invalid, "variable " + v.name + " from " + file->path
-                                            + " in volume " + file->volume + ": "
-                                            + done.error().message};
+    auto room = allowance::of_container();
+    for (auto& v : out.env) {
+      auto* file = std::get_if<from_file>(&v.value);
+      if (file == nullptr)
+        continue;
+      if (auto done = read_variable(*machine, p, *node, *file);
+          !done && !(file->optional && done.error().reason == reason::not_found))
+        return failure{reason::invalid, "variable " + v.name + " from " + file->path + " in volume "
+                                          + file->volume + ": " + done.error().message};
+      CHECK_RETURN(room.take(file->read ? file->read->size() : 0, "variable " + v.name));
+    }
     return out;
   };
   kernel::run(*self, *s.with->files, job, variables_deadline).then(unless_outdated(self, then));

@@ -27,6 +27,12 @@ node_facts a_node() {
   return n;
 }
 
+result<runtime::container_config> config_of(const container_inputs& in) {
+  auto room = allowance::of_container();
+  OR_RETURN(auto made, make_container(in, room));
+  return made.config;
+}
+
 /// A pod's first container, as the runtime is told of it.
 struct making {
   pod p;
@@ -39,7 +45,12 @@ struct making {
   container_inputs in() const {
     return {p, p.containers[0], node, 1, image, known, services, addresses};
   }
-  result<runtime::container_config> config() const { return make_container(in()); }
+  result<runtime::container_config> config() const { return config_of(in()); }
+  result<std::vector<runtime::subpath_to_mount>> subpaths() const {
+    auto room = allowance::of_container();
+    OR_RETURN(auto made, make_container(in(), room));
+    return made.subpaths;
+  }
   /// The first mount.
   runtime::mount mount() const {
     auto made = config();
@@ -102,7 +113,7 @@ TEST_CASE("make: security of pod and container, and who may not be root") {
   std::vector<service> services;
   std::vector<std::string> addresses = {"10.244.1.2"};
   auto node = a_node();
-  auto made = make_container({p, p.containers[0], node, 1, image, none, services, addresses});
+  auto made = config_of({p, p.containers[0], node, 1, image, none, services, addresses});
   REQUIRE(made);
   CHECK(made->security.run_as_user == 2000);
   CHECK(made->security.groups == std::vector<std::int64_t>{7});
@@ -114,10 +125,10 @@ TEST_CASE("make: security of pod and container, and who may not be root") {
   CHECK(made->annotations.at(runtime::label::restart_count) == "1");
   auto root = make_pod(R"("securityContext":{"runAsNonRoot":true},)"
                        R"("containers":[{"name":"a","image":"x"}])");
-  made = make_container({root, root.containers[0], node, 0, image, none, services, addresses});
+  made = config_of({root, root.containers[0], node, 0, image, none, services, addresses});
   CHECK(made.error().message == "container has runAsNonRoot and image will run as root");
   image.user = 65534;
-  CHECK(make_container({root, root.containers[0], node, 0, image, none, services, addresses}));
+  CHECK(config_of({root, root.containers[0], node, 0, image, none, services, addresses}));
 }
 
 TEST_CASE("make: names of images") {
@@ -247,7 +258,7 @@ TEST_CASE("mounts: a part of a volume is bound by the kubelet first") {
                 R"({"name":"v","mountPath":"/a","subPath":"x/y"},)"
                 R"x({"name":"h","mountPath":"/b","subPathExpr":"logs/$(POD)"}])x",
                 R"(,"volumes":[{"name":"v","emptyDir":{}},{"name":"h","hostPath":{"path":"/l"}}])");
-auto parts = subpaths_of(m.in());
+auto parts = m.subpaths();
 REQUIRE_MESSAGE(parts, parts.error().message);
 CHECK(*parts
       == std::vector<runtime::subpath_to_mount>{
@@ -264,7 +275,7 @@ for (auto [expr, why] : {std::pair{"$(NO)", "missing value for NO"},
                          {"a/../../b", "must not contain '..'"}}) {
   CAPTURE(expr);
   m.p.containers[0].mounts[2].sub_path_expr = expr;
-  parts = subpaths_of(m.in());
+  parts = m.subpaths();
   REQUIRE_FALSE(parts);
   CHECK(parts.error().message.find(why) != std::string::npos);
 }

@@ -26,8 +26,14 @@ std::string condition(const json& status, const std::string& type, const char* f
   return "";
 }
 
-std::string value(const variables& all, const std::string& name) {
-  for (const auto& [key, text] : all)
+result<scope> variables_of(const pod& p, const container& c, const references& known,
+                           const std::vector<service>& services, const surroundings& around) {
+  auto room = allowance::of_container();
+  return environment_of(p, c, known, services, around, room);
+}
+
+std::string value(const scope& env, const std::string& name) {
+  for (const auto& [key, text] : env.all())
     if (key == name)
       return text;
   return "(none)";
@@ -154,7 +160,7 @@ TEST_CASE("environment: literals see what stands before them") {
   auto p = make_pod(R"("containers":[{"name":"a","image":"x","env":[{"name":"A","value":"1"},)"
                     R"({"name":"B","value":"$(A)-$$(A)-$(NO)-$("},)"
                     R"({"name":"A","value":"2"}]}])");
-  auto env = environment_of(p, p.containers[0], {}, {}, {});
+  auto env = variables_of(p, p.containers[0], {}, {}, {});
   REQUIRE(env);
   CHECK(value(*env, "B") == "1-$(A)-$(NO)-$(");
   CHECK(value(*env, "A") == "2");
@@ -172,7 +178,7 @@ TEST_CASE("environment: fields, resources, keys") {
     R"("envFrom":[{"prefix":"P_","configMapRef":{"name":"c"}}]}])");
   surroundings around{"n1", "10.99.2.1", {"10.244.1.2"}, {4000, 8LL << 30, 0}};
   references known = {{{false, "c"}, {{"k", "v"}}}};
-  auto env = environment_of(p, p.containers[0], known, {}, around);
+  auto env = variables_of(p, p.containers[0], known, {}, around);
   REQUIRE_MESSAGE(env, env.error().message);
   CHECK(value(*env, "NS") == "default");
   CHECK(value(*env, "IP") == "10.244.1.2");
@@ -182,9 +188,9 @@ TEST_CASE("environment: fields, resources, keys") {
   CHECK(value(*env, "P_k") == "v");
   CHECK(value(*env, "O") == "(none)");
   CHECK(needed(p) == std::set<reference>{{false, "c"}, {true, "s"}});
-  env = environment_of(p, p.containers[0], {}, {}, around);
+  env = variables_of(p, p.containers[0], {}, {}, around);
   CHECK(env.error().message == "configmap \"c\" not found");
-  env = environment_of(p, p.containers[0], {{{false, "c"}, {}}}, {}, around);
+  env = variables_of(p, p.containers[0], {{{false, "c"}, {}}}, {}, around);
   CHECK(env.error().message == "couldn't find key k in ConfigMap default/c");
 }
 
@@ -193,7 +199,7 @@ TEST_CASE("environment: the Services of the namespace, and always the API's") {
                               {"default", "my-db", "10.96.0.9", {{"", "TCP", 5432}}},
                               {"default", "headless", "None", {{"", "TCP", 1}}},
                               {"other", "far", "10.96.0.8", {{"", "TCP", 1}}}};
-  auto env = environment_of(one(), one().containers[0], {}, all, {});
+  auto env = variables_of(one(), one().containers[0], {}, all, {});
   CHECK(value(*env, "KUBERNETES_SERVICE_HOST") == "10.96.0.1");
   CHECK(value(*env, "KUBERNETES_SERVICE_PORT_HTTPS") == "443");
   CHECK(value(*env, "MY_DB_PORT_5432_TCP") == "tcp://10.96.0.9:5432");
@@ -201,7 +207,7 @@ TEST_CASE("environment: the Services of the namespace, and always the API's") {
   CHECK(value(*env, "FAR_SERVICE_HOST") == "(none)");
   CHECK(value(*env, "HEADLESS_SERVICE_HOST") == "(none)");
   auto quiet = one(R"(,"enableServiceLinks":false)");
-  env = environment_of(quiet, quiet.containers[0], {}, all, {});
+  env = variables_of(quiet, quiet.containers[0], {}, all, {});
   CHECK(value(*env, "MY_DB_SERVICE_HOST") == "(none)");
   CHECK(value(*env, "KUBERNETES_SERVICE_HOST") == "10.96.0.1");
 }
