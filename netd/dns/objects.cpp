@@ -3,6 +3,7 @@
 #include "config/api/views/reader.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 namespace troupe::dns {
 namespace {
@@ -13,6 +14,7 @@ std::vector<named_port> ports_in(views::reader list) {
     auto labels = lowered({"_" + p["name"].text(), "_" + p["protocol"].text("TCP")});
     out.push_back({labels[0], labels[1], static_cast<std::uint16_t>(p["port"].number())});
   });
+  std::ranges::sort(out, {}, [](const named_port& p) { return std::tie(p.protocol, p.label); });
   return out;
 }
 
@@ -24,6 +26,7 @@ std::optional<service> read_service(views::reader root) {
   // People write addresses into externalName too, and CoreDNS answers with them.
   if (auto address = packed_address(target); !address.empty()) {
     out.addresses.push_back(std::move(address));
+    out.borrowed = external;
   } else if (external) {
     out.alias = parse_name(target);
     if (!out.alias)
@@ -37,7 +40,8 @@ std::optional<slice> read_slice(views::reader root) {
             .ports = ports_in(root["ports"]),
             .members = {}};
   root["endpoints"].each([&](views::reader e) {
-    if (!e["conditions"]["ready"].flag(true))
+    constexpr std::size_t longest_label = 63;
+    if (!e["conditions"]["ready"].flag(true) || e["hostname"].view().size() > longest_label)
       return;
     for (auto& text : e["addresses"].texts()) {
       auto address = packed_address(text);
@@ -48,6 +52,7 @@ std::optional<slice> read_slice(views::reader root) {
   });
   if (out.of.empty() || out.members.empty())
     return std::nullopt;
+  std::ranges::sort(out.members, {}, &member::label);
   return out;
 }
 

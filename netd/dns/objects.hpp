@@ -14,8 +14,9 @@ struct named_port {
 
 struct service {
   std::vector<std::string> addresses; // packed; none: headless, or an alias
-  std::vector<named_port> ports;
-  std::optional<name> alias; // of type ExternalName
+  std::vector<named_port> ports;      // sorted by protocol, then label
+  std::optional<name> alias;          // of type ExternalName
+  bool borrowed = false;              // the address is its externalName, and may be anybody's
 };
 
 struct member {
@@ -25,8 +26,8 @@ struct member {
 
 struct slice {
   std::string of; // the Service's name
-  std::vector<named_port> ports;
-  std::vector<member> members; // the ready ones
+  std::vector<named_port> ports; // sorted by protocol, then label
+  std::vector<member> members;   // the ready ones, sorted by label
 };
 
 struct object_key {

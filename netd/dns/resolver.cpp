@@ -87,7 +87,7 @@ void resolver::turn(std::vector<record>& all) {
 void resolver::resolve(lookup& l, duration now) {
   auto asked = l.reply.questions.front();
   for (int aliases = 0; aliases <= most_aliases; ++aliases) {
-    auto found = names.find(asked);
+    auto found = names.find(asked, l.limit, random_source{++turns_}());
     if (!found) {
       l.missing = query_for(asked, l.reply);
       if (auto known = remembered.get(cache_key(*l.missing), now)) {
@@ -100,6 +100,7 @@ void resolver::resolve(lookup& l, duration now) {
     if (!names.complete())
       break;
     l.reply.authoritative = true;
+    l.reply.truncated = found->truncated;
     l.reply.code = found->exists ? rcode::no_error : rcode::no_such_name;
     if (found->records.empty())
       l.reply.authority.push_back(names.authority());

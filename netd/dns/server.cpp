@@ -165,21 +165,32 @@ private:
            || pods_.find(who.to_v4()) != pods_.end();
   }
 
+  void serve_datagram(std::string_view query, const udp::endpoint& from) {
+    if (admits(from.address()))
+      serve(query, transport::udp, [this, from](const std::string& reply) {
+        error_code lost; // the client asks again
+        udp_.send_to(asio::buffer(reply), from, 0, lost);
+      });
+  }
+
   /// Takes what has piled up without a turn of the loop for each, but lets others have theirs.
+  void serve_waiting_datagrams() {
+    udp::endpoint from;
+    error_code error;
+    for (int left = 64; left > 0; --left) {
+      auto size = udp_.receive_from(asio::buffer(piled_), from, 0, error);
+      if (error)
+        return;
+      serve_datagram({piled_.data(), size}, from);
+    }
+  }
+
   void receive() {
     udp_.async_receive_from(asio::buffer(datagram_), asker_,
                             [this](error_code error, std::size_t size) {
-                              for (int left = 64; !error;) {
-                                if (admits(asker_.address()))
-                                  serve({datagram_.data(), size}, transport::udp,
-                                        [this, to = asker_](const std::string& reply) {
-                                          error_code lost; // the client asks again
-                                          udp_.send_to(asio::buffer(reply), to, 0, lost);
-                                        });
-                                if (--left == 0)
-                                  break;
-                                size = udp_.receive_from(asio::buffer(datagram_), asker_, 0, error);
-                              }
+                              if (!error)
+                                serve_datagram({datagram_.data(), size}, asker_);
+                              serve_waiting_datagrams();
                               receive();
                             });
   }
@@ -207,6 +218,7 @@ private:
     }
     auto made =
       std::make_shared<connection>(std::move(socket), [this](std::string_view query, sender to) {
+        serve_waiting_datagrams(); // they do not wait for the long answers of all connections
         return serve(query, transport::tcp, std::move(to));
       });
     connections_.push_back(made);
@@ -296,7 +308,8 @@ private:
   asio::steady_timer pause_{loop_};
   tcp::endpoint caller_;
   udp::endpoint asker_;
-  std::array<char, 4096> datagram_{};
+  std::array<char, 4096> datagram_{}; // the loop may fill it at any time
+  std::array<char, 4096> piled_{};
   std::deque<std::weak_ptr<connection>> connections_; // the oldest first
   std::map<std::string, forwarded> forwarded_;        // by cache_key
   std::size_t waiting_ = 0;

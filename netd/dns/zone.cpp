@@ -55,6 +55,21 @@ void each_with(const std::set<std::pair<A, B>>& pairs, const A& first, F visit) 
     visit(at->second);
 }
 
+bool is_made_up(const member& m) { return dashed_address(m.label) == m.address; }
+
+/// Those that `below` names: nothing, _PROTOCOL or _PORT._PROTOCOL.
+std::span<const named_port> ports_named(const std::vector<named_port>& all,
+                                        std::span<const std::string> below) {
+  if (below.empty())
+    return all;
+  if (below.size() > 2)
+    return {};
+  auto some = std::ranges::equal_range(all, below.back(), {}, &named_port::protocol);
+  if (below.size() == 2)
+    some = std::ranges::equal_range(some, below.front(), {}, &named_port::label);
+  return {some.begin(), some.end()};
+}
+
 void sort_unique(std::vector<record>& all) {
   std::sort(all.begin(), all.end(), [](const record& a, const record& b) {
     return a.data != b.data ? a.data < b.data : a.owner < b.owner;
@@ -64,16 +79,34 @@ void sort_unique(std::vector<record>& all) {
 
 } // namespace
 
-/// Is shown all that the name has, and keeps what was asked for.
+/// Is shown what the name has until it is full, and keeps what was asked for.
 class zone::collector {
 public:
-  collector(const question& asked, std::uint32_t ttl) : asked_(asked), ttl_(ttl) {}
+  collector(const question& asked, std::uint32_t ttl, std::size_t limit, std::size_t turn)
+      : asked_(asked), ttl_(ttl), limit_(limit), turn_(turn) {}
+
+  bool full() const { return bytes_ > limit_; }
+  bool wants(record_type type) const { return asked_.type == type; }
+  /// Whether more endpoints can add to the answer.
+  bool wants_servers() const {
+    using type = record_type;
+    auto t = asked_.type;
+    return !full()
+           && (!found_.exists || t == type::a || t == type::aaaa || t == type::srv
+               || t == type::any);
+  }
+  /// Where to begin among so many; not 0.
+  std::size_t first_of(std::size_t count) const { return turn_ % count; }
 
   void exists() { found_.exists = true; }
   void add(record_type type, const std::string& data) {
     exists();
-    if (asked_.type == type || asked_.type == record_type::any)
-      found_.records.push_back({asked_.about, type, ttl_, data});
+    if (asked_.type != type && asked_.type != record_type::any)
+      return;
+    constexpr std::size_t head = 12;   // bytes of a record before its data, at least
+    constexpr std::size_t pointer = 2; // to which a name in the data may be compressed
+    bytes_ += head + (type == record_type::srv || type == record_type::a ? data.size() : pointer);
+    found_.records.push_back({asked_.about, type, ttl_, data});
   }
   void add_address(const std::string& address) {
     if (!address.empty())
@@ -87,32 +120,33 @@ public:
   }
 
   /// A Service's address or one of its endpoints. `below` is what stands before the Service's
-  /// name: nothing, _PROTOCOL or _PORT._PROTOCOL; `target()` makes the name of the address.
+  /// name, and `ports` are those that it names; `target()` makes the name of the address.
   template <class F>
-  void add_server(labels below, const std::vector<named_port>& ports, const std::string& address,
+  void add_server(labels below, std::span<const named_port> ports, const std::string& address,
                   F target) {
     auto add_port = [&](std::uint16_t number) {
       constexpr std::uint16_t priority = 0;
       constexpr std::uint16_t weight = 100;
-      exists();
-      if (asked_.type != record_type::srv)
-        return;
       auto host = target();
       add(record_type::srv, packed(priority) + packed(weight) + packed(number) + packed(host));
       found_.additional.push_back({std::move(host), address_type(address), ttl_, address});
     };
     if (below.empty())
       add_address(address);
+    if (below.empty() || !ports.empty())
+      exists();
+    if (asked_.type != record_type::srv || below.size() == 1)
+      return;
     if (below.empty() && ports.empty())
       add_port(0); // members of a StatefulSet find each other so
-    for (const auto& p : ports)
-      if (below.empty() || (below.size() == 2 && below[0] == p.label && below[1] == p.protocol))
-        add_port(p.number);
-      else if (below.size() == 1 && below[0] == p.protocol)
-        exists();
+    for (auto p = ports.begin(); p != ports.end() && !full(); ++p)
+      add_port(p->number);
   }
 
   finding take() {
+    found_.truncated = full();
+    if (full())
+      found_.additional.clear();
     sort_unique(found_.records); // an endpoint may stand in two slices for a while
     sort_unique(found_.additional);
     return std::move(found_);
@@ -121,6 +155,9 @@ public:
 private:
   const question& asked_;
   std::uint32_t ttl_;
+  std::size_t limit_;
+  std::size_t turn_;
+  std::size_t bytes_ = 0; // that the records take at least
   finding found_;
 };
 
@@ -128,7 +165,7 @@ zone::zone(zone_options with)
     : with_(std::move(with))
     , authority_(start_of_authority(with_))
     , itself_{.addresses = {packed_address(with_.address)},
-              .ports = {{"_dns", "_udp", 53}, {"_dns-tcp", "_tcp", 53}},
+              .ports = {{"_dns-tcp", "_tcp", 53}, {"_dns", "_udp", 53}},
               .alias = {}} {}
 
 void zone::apply(changes<service> news) {
@@ -139,7 +176,8 @@ void zone::apply(changes<service> news) {
   }
   auto put = [this](const object_key& key, service now) {
     for (const auto& address : now.addresses)
-      services_at_.emplace(address, key);
+      if (!now.borrowed)
+        services_at_.emplace(address, key);
     services_.emplace(key, std::move(now));
   };
   for (auto& [key, now] : news.objects) {
@@ -159,15 +197,16 @@ void zone::forget_slice(const object_key& key) {
   if (!old)
     return;
   slices_of_.erase({{key.ns, old.mapped().of}, key.object});
-  for (const auto& m : old.mapped().members)
-    slices_at_.erase({m.address, key});
+  const auto& all = old.mapped().members;
+  for (std::size_t i = 0; i < all.size(); ++i)
+    members_at_.erase({all[i].address, is_made_up(all[i]), key, i});
 }
 
 void zone::apply(changes<slice> news) {
   if (news.whole) {
     slices_.clear();
     slices_of_.clear();
-    slices_at_.clear();
+    members_at_.clear();
     slices_known_ = true;
   }
   for (auto& [key, now] : news.objects) {
@@ -175,8 +214,9 @@ void zone::apply(changes<slice> news) {
     if (!now)
       continue;
     slices_of_.emplace(object_key{key.ns, now->of}, key.object);
-    for (const auto& m : now->members)
-      slices_at_.emplace(m.address, key);
+    const auto& all = now->members;
+    for (std::size_t i = 0; i < all.size(); ++i)
+      members_at_.emplace(all[i].address, is_made_up(all[i]), key, i);
     slices_.emplace(key, std::move(*now));
   }
 }
@@ -187,14 +227,23 @@ name zone::name_of(const object_key& key, const std::string& host) const {
 }
 
 void zone::find_of_members(const object_key& key, labels below, collector& out) const {
-  each_with(slices_of_, key, [&](const std::string& slice_name) {
-    const auto& s = slices_.at({key.ns, slice_name});
-    for (const auto& m : s.members) {
-      auto by_its_name = below.size() == 1 && below[0] == m.label;
-      out.add_server(by_its_name ? labels{} : below, s.ports, m.address,
-                     [&] { return name_of(key, m.label); });
+  std::vector<const std::string*> names;
+  each_with(slices_of_, key, [&](const std::string& one) { names.push_back(&one); });
+  auto by_name = below.size() == 1 && !below[0].starts_with('_');
+  auto rest = by_name ? labels{} : below;
+  for (std::size_t n = 0; n < names.size() && out.wants_servers(); ++n) {
+    const auto& s = slices_.at({key.ns, *names[(out.first_of(names.size()) + n) % names.size()]});
+    std::span<const member> members = s.members;
+    if (by_name)
+      members = std::ranges::equal_range(members, below[0], {}, &member::label);
+    auto ports = ports_named(s.ports, rest);
+    if (!rest.empty() && (ports.empty() || !out.wants(record_type::srv) || rest.size() == 1))
+      members = members.first(std::min<std::size_t>(members.size(), 1)); // tells whether it exists
+    for (std::size_t i = 0; i < members.size() && out.wants_servers(); ++i) {
+      const auto& m = members[(out.first_of(members.size()) + i) % members.size()];
+      out.add_server(rest, ports, m.address, [&] { return name_of(key, m.label); });
     }
-  });
+  }
 }
 
 void zone::find_of_service(const object_key& key, labels below, collector& out) const {
@@ -209,7 +258,7 @@ void zone::find_of_service(const object_key& key, labels below, collector& out) 
     find_of_members(key, below, out);
   } else {
     for (const auto& address : s.addresses)
-      out.add_server(below, s.ports, address, [&] { return name_of(key); });
+      out.add_server(below, ports_named(s.ports, below), address, [&] { return name_of(key); });
   }
 }
 
@@ -240,23 +289,30 @@ void zone::find_own(labels below, collector& out) const {
 /// Programs take the first name of an address for its own: where a pod has a hostname below some
 /// Service, the names that other Services make of its address are left out.
 void zone::find_reverse(const std::string& address, collector& out) const {
-  std::vector<name> chosen;
-  std::vector<name> made_up;
-  each_with(services_at_, address, [&](const object_key& key) { chosen.push_back(name_of(key)); });
-  each_with(slices_at_, address, [&](const object_key& key) {
-    const auto& s = slices_.at(key);
-    object_key of{key.ns, s.of};
-    for (const auto& m : s.members)
-      if (m.address == address && services_.contains(of))
-        (dashed_address(m.label) == address ? made_up : chosen).push_back(name_of(of, m.label));
+  auto chosen = false;
+  each_with(services_at_, address, [&](const object_key& key) {
+    chosen = true;
+    out.add(record_type::ptr, packed(name_of(key)));
   });
-  for (const auto& one : chosen.empty() ? made_up : chosen)
-    out.add(record_type::ptr, packed(one));
+  if (!out.wants(record_type::ptr) && !out.wants(record_type::any))
+    return;
+  for (auto at = members_at_.lower_bound({address, false, {}, 0});
+       at != members_at_.end() && !out.full(); ++at) {
+    const auto& [its, made_up, key, place] = *at;
+    if (its != address || (made_up && chosen))
+      break;
+    const auto& s = slices_.at(key);
+    if (object_key of{key.ns, s.of}; services_.contains(of)) {
+      chosen = chosen || !made_up;
+      out.add(record_type::ptr, packed(name_of(of, s.members[place].label)));
+    }
+  }
 }
 
-std::optional<finding> zone::find(const question& asked) const {
+std::optional<finding> zone::find(const question& asked, std::size_t limit,
+                                  std::size_t turn) const {
   auto about = lowered(asked.about);
-  collector out{asked, with_.ttl};
+  collector out{asked, with_.ttl, limit, turn};
   if (is_within(about, with_.domain)) {
     find_own(labels{about}.first(about.size() - with_.domain.size()), out);
     return out.take();

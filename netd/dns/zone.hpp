@@ -1,5 +1,6 @@
 // The names of a cluster, as Kubernetes' specification of DNS-based service discovery 1.1.0 has
-// them. Pure. Records are made when they are asked for; a change costs what its object holds.
+// them. Pure. Records are made when they are asked for; a change costs what its object holds,
+// and a query what its answer holds.
 #pragma once
 
 #include "netd/dns/objects.hpp"
@@ -7,6 +8,7 @@
 #include <map>
 #include <set>
 #include <span>
+#include <tuple>
 
 namespace troupe::dns {
 
@@ -22,6 +24,7 @@ struct finding {
   std::vector<record> records;    // sorted by their data, each once
   std::vector<record> additional; // the addresses of the targets of SRV records
   std::optional<name> alias;      // `records` is a CNAME that leads there
+  bool truncated = false;         // there are more records than the client takes
 };
 
 class zone {
@@ -34,7 +37,9 @@ public:
   bool complete() const { return services_known_ && slices_known_; }
 
   /// Nothing: it is somebody else's name; so are addresses of no Service and no endpoint.
-  std::optional<finding> find(const question& asked) const;
+  /// Stops at the first record that cannot fit into `limit` bytes; `turn` is any number, and says
+  /// with which endpoints such an answer begins.
+  std::optional<finding> find(const question& asked, std::size_t limit, std::size_t turn) const;
   /// The SOA record, which tells for how long a missing name stays so.
   const record& authority() const { return authority_; }
 
@@ -55,7 +60,8 @@ private:
   std::map<object_key, slice> slices_;
   std::set<std::pair<object_key, std::string>> slices_of_;   // a Service, the name of a slice
   std::set<std::pair<std::string, object_key>> services_at_; // an address, a Service
-  std::set<std::pair<std::string, object_key>> slices_at_;   // an address, a slice
+  /// An address; whether its label is made of it; the slice; the member's place there.
+  std::set<std::tuple<std::string, bool, object_key, std::size_t>> members_at_;
   bool services_known_ = false;
   bool slices_known_ = false;
 };

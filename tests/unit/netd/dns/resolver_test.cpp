@@ -119,6 +119,47 @@ TEST_CASE("dns: the names of a cluster") {
   CHECK(first.size() == 2);
 }
 
+TEST_CASE("dns: a query makes no more records than its answer can hold") {
+  std::string ports;
+  std::string members;
+  for (int i = 0; i < 250; ++i) {
+    auto n = std::to_string(i + 1);
+    ports += R"({"name":"p)" + n + R"(","port":)" + n + "},";
+    members += R"({"addresses":["10.244.3.)" + n + R"("]},)";
+  }
+  ports.pop_back();
+  members.pop_back();
+  cluster c;
+  c.fill();
+  c.names.apply(slices_in(
+    {object("many", "empty", R"("ports":[)" + ports + R"(],"endpoints":[)" + members + ']')},
+    false));
+  for (auto kind : {type::srv, type::a, type::any}) {
+    auto l = c.ask("empty" + here, kind);
+    CHECK(l.reply.answers.size() <= l.limit / 14 + 1);
+    CHECK(decode(encode(l.reply, l.limit))->truncated);
+  }
+  auto over_tcp = [&](const std::string& about, type kind) {
+    return c.begin(encode({.questions = {{*parse_name(about), kind}}}), transport::tcp, 0s)->reply;
+  };
+  CHECK(over_tcp("empty" + here, type::srv).answers.size() < 2000);
+  CHECK(over_tcp("empty" + here, type::a).answers.size() == 250);
+  CHECK(over_tcp("_p17._tcp.empty" + here, type::srv).answers.size() == 250);
+  CHECK(over_tcp("10-244-3-9.empty" + here, type::srv).answers.size() == 250);
+  std::set<std::string> ever; // clients that never ask over TCP still spread over all endpoints
+  for (int i = 0; i < 100; ++i)
+    ever.insert(c.ask("empty" + here).reply.answers.front().data);
+  CHECK(ever.size() > 50);
+}
+
+TEST_CASE("dns: an externalName that is an address does not become that address's name") {
+  cluster c;
+  c.fill();
+  c.names.apply(services_in(
+    {object("a", "", R"("spec":{"type":"ExternalName","externalName":"10.96.0.80"})")}, false));
+  CHECK(data_of(c.ask("80.0.96.10.in-addr.arpa", type::ptr)) == texts{host("web")});
+}
+
 TEST_CASE("dns: what is no proper query") {
   cluster c;
   auto code = [&](const std::string& bytes) {
