@@ -102,6 +102,9 @@ void work_on_rules(pointer self) {
   if (!s.with.drivers.proxy || !s.known->rules_known())
     return;
   auto changes = std::make_shared<const netd::route_changes>(s.known->take_rules());
+  for (const auto& objection : s.known->take_objections())
+    if (s.with.report)
+      s.with.report(objection);
   if (changes->empty() && !s.rules.due)
     return;
   bool verify = s.rules.due;
@@ -203,7 +206,7 @@ described describe_state(const network_state& s) {
 network_interface::behavior_type behave(pointer self, network_dependencies with) {
   auto& s = self->state;
   s.with = std::move(with);
-  s.known = std::make_unique<picture>(s.with.node, s.with.stand_in);
+  s.known = std::make_unique<picture>(s.with.node, s.with.stand_in, s.with.own);
   if (s.with.drivers.proxy) {
     s.services.from = s.with.services;
     s.slices.from = s.with.slices;

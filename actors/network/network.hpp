@@ -21,6 +21,7 @@
 #include "netd/podnet/pod_network.hpp"
 #include "netd/proxy/proxy.hpp"
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -47,6 +48,9 @@ struct network_dependencies {
   duration sync = 30s;   // the kernel's state is checked so often
   duration within = 30s; // one piece of work; then it counts as failed
   std::vector<netd::service_route> stand_in{}; // this node's own: netd/model/stand_in.hpp
+  netd::own_places own{};                      // what is not for every Service
+  /// Is told of each Service that is not served as it asks; null: nobody is. Must not block.
+  std::function<void(const netd::objection&)> report{};
 };
 
 /// How is it going?

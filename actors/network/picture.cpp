@@ -32,6 +32,7 @@ void picture::note_one(kind of, const api::event& e) {
       auto zone = e.of->meta.labels.find("topology.kubernetes.io/zone");
       routes_.set_zone(zone == e.of->meta.labels.end() ? std::string{} : zone->second);
     }
+    gone ? routes_.remove_node(e.of->meta.name) : routes_.put_node(*e.of);
     if (auto network = gone ? std::nullopt : netd::network_of(*e.of))
       nodes_[e.of->meta.name] = std::move(*network);
     else
@@ -57,6 +58,9 @@ void picture::forget_others(kind of, const std::vector<api::event>& present) {
     break;
   case kind::nodes:
     std::erase_if(nodes_, [&](const auto& n) { return !keys.contains(n.first); });
+    for (const auto& name : routes_.nodes())
+      if (!keys.contains(name))
+        routes_.remove_node(name);
     break;
   }
 }

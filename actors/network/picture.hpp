@@ -13,8 +13,11 @@ namespace troupe::network {
 
 class picture {
 public:
-  explicit picture(netd::podnet_options node, std::vector<netd::service_route> stand_in = {})
-      : node_(std::move(node)), routes_(node_.node), stand_in_(std::move(stand_in)) {}
+  explicit picture(netd::podnet_options node, std::vector<netd::service_route> stand_in = {},
+                   netd::own_places own = {})
+      : node_(std::move(node))
+      , routes_(node_.node, std::move(own))
+      , stand_in_(std::move(stand_in)) {}
 
   enum class kind : std::uint8_t { services, slices, nodes };
   /// `whole`: these are all objects there are of the kind.
@@ -25,6 +28,8 @@ public:
   bool rules_known() const { return services_known_ && slices_known_; }
   /// What the proxy must do next; the first time it is the whole.
   netd::route_changes take_rules();
+  /// What of the Services `take_rules` has left out, and why.
+  std::vector<netd::objection> take_objections() { return routes_.take_objections(); }
   /// The proxy did not do it: it comes again with the next.
   void put_back(const netd::route_changes& failed);
 

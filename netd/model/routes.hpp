@@ -7,6 +7,8 @@
 #pragma once
 
 #include "config/api/object.hpp"
+#include "netd/model/claims.hpp"
+#include "netd/model/ways.hpp"
 
 #include <compare>
 #include <cstdint>
@@ -14,58 +16,10 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
-namespace troupe::views {
-struct service_port;
-} // namespace troupe::views
-
 namespace troupe::netd {
-
-struct served_service;
-
-enum class protocol : std::uint8_t { tcp, udp, sctp };
-std::string_view text(protocol p); // "tcp"
-
-struct endpoint {
-  std::string ip;
-  std::uint16_t port = 0;
-  auto operator<=>(const endpoint&) const = default;
-};
-
-/// Where packets come in, and to whom they go.
-struct way {
-  std::string address; // IPv4; empty: any address of this node
-  std::uint16_t port = 0;
-  std::vector<endpoint> endpoints; // sorted, each once
-  /// Only for senders that are neither pods nor this node; such a way goes before the others.
-  bool for_outside = false;
-  /// Endpoints see this node's address, so that answers come back by it.
-  bool masquerade = false;
-  /// Without endpoints packets are dropped, since other nodes have some; else they are refused.
-  bool drops = false;
-  /// Subnets; not empty: nobody else may come to the address. Of no meaning without one.
-  std::vector<std::string> allowed{};
-  bool operator==(const way&) const = default;
-};
-
-/// A port of this node at which load balancers ask whether it has endpoints of a Service.
-struct health_port {
-  std::uint16_t port = 0;    // 0: none
-  std::size_t endpoints = 0; // on this node
-  bool operator==(const health_port&) const = default;
-};
-
-/// One port of one Service that answers at addresses of its own.
-struct service_route {
-  std::string name; // "default/web:http", for people
-  protocol over = protocol::tcp;
-  std::uint32_t sticky_seconds = 0; // a client that comes back within it has the same endpoint
-  std::vector<way> ways;
-  health_port health{}; // the Service's, on each of its ports
-  bool operator==(const service_route&) const = default;
-};
-using service_routes = std::shared_ptr<const std::vector<service_route>>; // of one Service
 
 /// What a proxy must change: the routes of the Services named by "namespace/name".
 struct route_changes {
@@ -89,6 +43,15 @@ struct ended_way {
 std::set<ended_way> ended_ways(const std::vector<service_route>& before,
                                const std::vector<service_route>& after);
 
+/// Why a node does not serve a Service as it asks.
+struct objection {
+  std::string ns;
+  std::string name;
+  std::string uid;
+  std::string reason; // AddressRefused or TooLarge
+  std::string message;
+};
+
 /// All Services and EndpointSlices, each object parsed once, and the routes that follow from them.
 ///
 /// Only cluster IPs have routes (headless and ExternalName have none). An endpoint counts when it
@@ -96,7 +59,14 @@ std::set<ended_way> ended_ways(const std::vector<service_route>& before,
 class route_table {
 public:
   /// `node`: whose routes these are; for Services that are served by local endpoints only.
-  explicit route_table(std::string node = {}) : node_(std::move(node)) {}
+  explicit route_table(std::string node = {}, own_places own = {})
+      : here_{std::move(node), {}}, claims_(std::move(own)) {}
+
+  /// In entries (ways.hpp): of one Service, and of those of one namespace together. A Service may
+  /// always have `always_served`, and those do not count.
+  static constexpr std::size_t most_per_service = 50'000;
+  static constexpr std::size_t most_per_namespace = 100'000;
+  static constexpr std::size_t always_served = 100;
 
   /// An object that cannot be read counts as gone.
   void put_service(const api::object& o);
@@ -104,52 +74,46 @@ public:
   /// The key of an object: "namespace/name".
   void remove_service(const std::string& key);
   void remove_slice(const std::string& key);
+  /// A node's addresses are not for every Service.
+  void put_node(const api::object& o);
+  void remove_node(const std::string& name);
   /// The zone that this node is in, for endpoints that are meant for some zones.
   void set_zone(const std::string& zone);
 
   /// The keys there are, to find out what a whole new state no longer has.
   std::set<std::string> services() const;
   std::set<std::string> slices() const;
+  std::set<std::string> nodes() const;
 
   /// The Services whose routes changed since the last call.
   route_changes take_changes();
+  /// Those that `take_changes` has found since the last call; each once while it holds.
+  std::vector<objection> take_objections() { return std::exchange(objections_, {}); }
 
-  /// The routes of all Services, by name.
+  /// The routes of all Services, by name. Copies the table.
   std::vector<service_route> all() const;
 
 private:
-  struct candidate {
-    endpoint at;
-    bool ready = true; // else it serves while it terminates
-    bool local = false;
-    std::vector<std::string> zones; // that it is meant for; empty: no hint
-    std::vector<std::string> nodes;
+  /// Of the Services of one namespace.
+  struct rule_account {
+    std::map<std::string, std::size_t> charged; // entries by Service
+    std::size_t sum = 0;
+    std::set<std::string> short_of_room; // Services that wait for others to shrink
   };
-  struct slice_port {
-    std::string name;
-    protocol over = protocol::tcp;
-    std::uint16_t number = 0;
-  };
-  struct slice {
-    std::string of; // the Service's key
-    std::vector<slice_port> ports;
-    std::vector<candidate> endpoints; // their ports are 0
-  };
-  std::vector<service_route> routes_of(const std::string& key, const served_service& s) const;
-  std::vector<way> ways_of(const std::string& key, const served_service& s,
-                           const views::service_port& p) const;
-  std::vector<candidate> candidates_of(const std::string& key, const std::string& port,
-                                       protocol over) const;
-  health_port health_of(const std::string& key, const served_service& s) const;
-  std::vector<endpoint> near(const std::vector<candidate>& all) const;
+  /// True: it has given entries back to its namespace.
+  bool build(const std::string& key);
+  void object(const std::string& key, const char* reason, const std::string& message);
 
-  std::string node_;
-  std::string zone_;
+  node_place here_;
+  claims claims_;
   std::map<std::string, std::shared_ptr<const served_service>> services_;
-  std::map<std::string, slice> slices_;
+  std::map<std::string, served_slice> slices_;
   std::map<std::string, std::set<std::string>> slices_of_; // Service -> its slices
   std::map<std::string, service_routes> routes_;           // as last taken; never empty ones
   std::set<std::string> touched_;                          // Services to look at again
+  std::map<std::string, rule_account> accounts_;           // by namespace
+  std::set<std::pair<std::string, std::string>> objected_; // Service, reason
+  std::vector<objection> objections_;
 };
 
 std::string key_of(const api::object& o); // "namespace/name"

@@ -1,9 +1,11 @@
 // Cluster IPs and node ports: keys in the store, taken and given back in the Service's own
 // transaction.
 #include "actors/api/pipeline/change.hpp"
+#include "actors/api/pipeline/service_addresses.hpp"
 #include "actors/api/rules/rules.hpp"
 
 #include <charconv>
+#include <map>
 #include <set>
 
 namespace troupe::pipeline {
@@ -117,6 +119,7 @@ struct allocator {
   store::transaction& tx;
   rules::field_errors errors;
   std::string owner;
+  bool full = false; // no node port is left: each further search would go through all of them
 
   void take(std::string key) {
     tx.when.push_back({.what = store::predicate::test::absent, .key = key, .at = {}});
@@ -146,8 +149,10 @@ struct allocator {
       if (c.view.get(cluster_ip_key(wish)))
         return refuse("provided IP is already allocated");
     } else {
+      auto own = cluster_addresses_of(c.env.set);
       auto chosen = pick(from, c.env.random, [&](std::uint32_t n) {
-        return !c.view.get(cluster_ip_key(format_ipv4(n)));
+        auto one = format_ipv4(n);
+        return !c.view.get(cluster_ip_key(one)) && own.as_cluster_ip(one).empty();
       });
       if (!chosen)
         return errors.invalid(field_path{"spec.clusterIPs"}, json::array(),
@@ -169,6 +174,7 @@ struct allocator {
       auto chosen = pick(from, c.env.random, [&](std::uint32_t n) {
         return !have.contains(static_cast<std::uint16_t>(n)) && !taken(n);
       });
+      full = !chosen;
       if (!chosen)
         return errors.invalid(at, wish, "failed to allocate a nodePort: range is full");
       wish = static_cast<int>(*chosen);
@@ -194,13 +200,21 @@ struct allocator {
 
 /// The node port of the same port before: kept when both want one, dropped when none is wanted any
 /// more.
-void keep_node_port(json& port, const json& spec, const json& was) {
+void keep_node_ports(json& spec, const json& was) {
+  if (!spec.contains("ports") || !was.contains("ports") || !wants_node_ports(was))
+    return;
   auto number = [](const json& p) {
     return std::pair{p.value("port", 0), p.value("protocol", "TCP")};
   };
-  for (const auto& before : was.value("ports", json::array())) {
-    if (number(port) != number(before) || !before.contains("nodePort") || !wants_node_ports(was))
+  std::map<std::pair<int, std::string>, const json*> had;
+  for (const auto& before : was["ports"])
+    if (before.contains("nodePort"))
+      had.emplace(number(before), &before);
+  for (auto& port : spec["ports"]) {
+    auto found = had.find(number(port));
+    if (found == had.end())
       continue;
+    const auto& before = *found->second;
     auto given = port.value("nodePort", 0);
     if (wants_node_ports(spec) && given == 0)
       port["nodePort"] = before["nodePort"];
@@ -241,9 +255,7 @@ void keep_allocations(const context& c, json& tree, const json& old) {
     for (const char* key : {"clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy"})
       if ((!spec.contains(key) || spec[key].empty() || spec[key] == "") && was.contains(key))
         spec[key] = was[key];
-  if (spec.contains("ports"))
-    for (auto& port : spec["ports"])
-      keep_node_port(port, spec, was);
+  keep_node_ports(spec, was);
   if (wants_health_port(spec) && wants_health_port(was)
       && spec.value("healthCheckNodePort", 0) == 0)
     spec["healthCheckNodePort"] = was.value("healthCheckNodePort", 0);
@@ -261,6 +273,7 @@ result<void> allocate(context& c, json* tree, const json* old, store::transactio
   allocator a{c, tx, {}, c.request.ns + "/" + c.request.name};
   std::string have_address;
   if (tree) {
+    CHECK_RETURN(guard_addresses(c, *tree, old));
     auto& spec = (*tree)["spec"];
     auto type = spec.value("type", "ClusterIP");
     a.owner = c.request.ns + "/" + (*tree)["metadata"].value("name", "");
@@ -275,7 +288,7 @@ result<void> allocate(context& c, json* tree, const json* old, store::transactio
         spec["clusterIPs"] = json::array({spec["clusterIP"]});
     }
     if (wants_node_ports(spec) && spec.contains("ports"))
-      for (std::size_t i = 0; i < spec["ports"].size(); ++i)
+      for (std::size_t i = 0; i < spec["ports"].size() && !a.full; ++i)
         a.port(spec["ports"][i], "nodePort", (field_path{"spec.ports"}[i]) / "nodePort", had_ports,
                have_ports);
     if (wants_health_port(spec))

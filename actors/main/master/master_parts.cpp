@@ -175,6 +175,9 @@ kernel::tree api_tree(const master_wires& wires, const master_dependencies& with
   api.seats = (set.max_requests + set.max_mutating) / static_cast<std::uint32_t>(api_workers);
   api.elsewhere = {"/metrics", "/troupe/"};
   api.set.service_cidr = set.net.service_cidr;
+  api.set.pod_cidr = set.net.pod_cidr;
+  api.set.dns_address = set.net.dns_address;
+  api.set.api_hosts = {set.advertise_address, host_of(set.public_endpoint)};
   api.set.node_port_first = set.net.node_ports.first;
   api.set.node_port_last = set.net.node_ports.last;
   api.set.not_ready_toleration_seconds =

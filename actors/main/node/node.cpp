@@ -12,6 +12,7 @@
 #include "actors/main/node/hollow.hpp"
 #include "actors/main/node/node_kubelet.hpp"
 #include "actors/main/node/node_masters.hpp"
+#include "actors/main/node/node_places.hpp"
 #include "actors/main/process/host_process.hpp"
 #include "actors/main/process/pages.hpp"
 #include "actors/main/up/files.hpp"
@@ -105,6 +106,7 @@ private:
   std::shared_ptr<kernel::blocking_pool> hollow_pool_; // null: there are no hollow nodes
   network::drivers network_;
   names::started dns_;
+  kubelet::recorder_actor recorder_; // the kubelet's, once that is assembled
   std::shared_ptr<board<std::string>> network_problem_ = std::make_shared<board<std::string>>();
   container_runtime runtime_;
   node_kubelet kubelet_{with_, runtime_};
@@ -232,7 +234,9 @@ result<kernel::tree> node::kubelet_tree() {
   k.service_informer = services_;
   k.files = files_;
   k.network = network_problem_;
+  k.own_ports = own_ports_of(with_);
   OR_RETURN(auto parts, kubelet_.assemble(host_.process(), std::move(wishes)));
+  recorder_ = parts.recorder.handle();
   kubelet::server_settings serves{
     .manager = parts.manager, .engine = parts.engine, .node = parts.facts, .readers = logs_};
   parts.tree.children.push_back(
@@ -257,6 +261,11 @@ result<kernel::child> node::network_child() {
   OR_RETURN(network_, network::make_drivers(with_));
   if (with_.runtime != settings::runtime_kind::simulated) // no pod is being started yet
     netd::remove_torn_notes(network::podnet_options_of(with_));
+  auto report = [recorder = recorder_](const netd::objection& o) {
+    std::cerr << "troupe: Service " + o.ns + '/' + o.name + ": " + o.message + '\n';
+    kernel::tell(recorder,
+                 kubelet::happened{"Service", o.ns, o.name, o.uid, {}, true, o.reason, o.message});
+  };
   network::network_dependencies d{.services = services_,
                                   .slices = slices_,
                                   .nodes = nodes_,
@@ -265,7 +274,9 @@ result<kernel::child> node::network_child() {
                                   .node = network::podnet_options_of(with_),
                                   .problem = network_problem_,
                                   .sync = with_.proxy_sync,
-                                  .stand_in = dns_.routes};
+                                  .stand_in = dns_.routes,
+                                  .own = own_places_of(with_),
+                                  .report = report};
   return kernel::child{.name = "network", .spawn = [d](const kernel::place& at) {
                          return network::spawn_network(at, d);
                        }};

@@ -179,8 +179,9 @@ std::string base_script(const nft_options& o) {
          + " fib saddr type != local jump outside\n    " + by_address
          + " vmap @services\n    ip daddr != 127.0.0.0/8 fib daddr type local " + by_port
          + " vmap @nodeports\n  }\n"
-         + "  chain prerouting { type nat hook prerouting priority -100; jump dispatch; }\n"
-         + "  chain output { type nat hook output priority -100; jump dispatch; }\n"
+         // Before the rules for host ports, at -100: no pod takes a Service's node port.
+         + "  chain prerouting { type nat hook prerouting priority -101; jump dispatch; }\n"
+         + "  chain output { type nat hook output priority -101; jump dispatch; }\n"
          + "  chain postrouting {\n    type nat hook postrouting priority 100;\n"
          + "    ct status dnat ip saddr . ip daddr @hairpin masquerade\n"
          + "    ct status dnat meta mark & 0x4000 != 0 masquerade\n"

@@ -230,13 +230,15 @@ TEST_CASE("service: a small range is used up to its last address") {
   api_world w;
   w.set.service_cidr = "10.0.0.0/28";
   std::set<std::string> addresses;
-  for (int i = 0; i < 14; ++i) {
+  w.set.dns_address = "10.0.0.10";
+  for (int i = 0; i < 12; ++i) {
     auto made =
       w.post("", "v1", "services", "default", service("s" + std::to_string(i), json::object()));
     REQUIRE_MESSAGE(made.code == 201, made.text);
     addresses.insert(made.body["spec"]["clusterIP"]);
   }
-  CHECK(addresses.size() == 14);
+  CHECK(addresses.size() == 12);
+  CHECK(addresses.count("10.0.0.1") + addresses.count("10.0.0.10") == 0); // the API's, the DNS's
   CHECK(w.post("", "v1", "services", "default", service("more", json::object()))
           .message()
           .find("range is full")

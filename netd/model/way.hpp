@@ -1,0 +1,58 @@
+// A route: where the packets for one port of a Service come in, and to whom they go.
+#pragma once
+
+#include "config/base/clock.hpp"
+
+#include <compare>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace troupe::netd {
+
+enum class protocol : std::uint8_t { tcp, udp, sctp };
+std::string_view text(protocol p); // "tcp"
+
+struct endpoint {
+  std::string ip;
+  std::uint16_t port = 0;
+  auto operator<=>(const endpoint&) const = default;
+};
+
+/// Where packets come in, and to whom they go.
+struct way {
+  std::string address; // IPv4; empty: any address of this node
+  std::uint16_t port = 0;
+  std::vector<endpoint> endpoints; // sorted, each once
+  /// Only for senders that are neither pods nor this node; such a way goes before the others.
+  bool for_outside = false;
+  /// Endpoints see this node's address, so that answers come back by it.
+  bool masquerade = false;
+  /// Without endpoints packets are dropped, since other nodes have some; else they are refused.
+  bool drops = false;
+  /// Subnets; not empty: nobody else may come to the address. Of no meaning without one.
+  std::vector<std::string> allowed{};
+  bool operator==(const way&) const = default;
+};
+
+/// A port of this node at which load balancers ask whether it has endpoints of a Service.
+struct health_port {
+  std::uint16_t port = 0;    // 0: none
+  std::size_t endpoints = 0; // on this node
+  bool operator==(const health_port&) const = default;
+};
+
+/// One port of one Service that answers at addresses of its own.
+struct service_route {
+  std::string name; // "default/web:http", for people
+  protocol over = protocol::tcp;
+  std::uint32_t sticky_seconds = 0; // a client that comes back within it has the same endpoint
+  std::vector<way> ways;
+  health_port health{}; // the Service's, on each of its ports
+  bool operator==(const service_route&) const = default;
+};
+using service_routes = std::shared_ptr<const std::vector<service_route>>; // of one Service
+
+} // namespace troupe::netd
