@@ -1,4 +1,7 @@
 """A tenant's Service gets no address that is somebody else's; an administrator's does."""
+import subprocess
+import urllib.request
+
 import pytest
 
 from tests.harness import until
@@ -82,3 +85,27 @@ def test_no_pod_takes_the_kubelets_port(namespace, tenant):
     tenant.post(pods, {"metadata": {"name": "p"}, "spec": {"containers": [container]}}).ok()
     until(lambda: tenant.get(pods + "/p").ok()["status"]["phase"] != "Pending", 30, "the node has judged it")
     assert tenant.get(pods + "/p").ok()["status"].get("reason") == "HostPortReserved"
+
+
+@pytest.mark.containers
+def test_a_tenants_external_address_diverts_no_pod(cluster, namespace, tenant):
+    address = "198.51.100.7"
+    serve = ["sh", "-c", "echo tenant >/tmp/index.html; exec httpd -f -p 80 -h /tmp"]
+    tenant.post(f"/api/v1/namespaces/{namespace}/pods", {
+        "metadata": {"name": "p", "labels": {"app": "p"}},
+        "spec": {"terminationGracePeriodSeconds": 0,
+                 "containers": [{"name": "a", "image": "busybox:1.35", "command": serve}]}}).ok()
+    made = tenant.post(services(namespace), service(port=80, selector={"app": "p"}, externalIPs=[address])).ok()
+    subprocess.run(["ip", "route", "replace", address, "via", cluster.status()["nodes"][0]["address"]], check=True)
+
+    def from_outside():
+        try:
+            return urllib.request.urlopen(f"http://{address}", timeout=1).read()
+        except OSError:
+            return None
+
+    def from_pod(to):
+        return cluster.try_kubectl("-n", namespace, "exec", "p", "--", "timeout", "2", "wget", "-qO-", to).out
+    assert until(from_outside, 60, "clients outside reach it") == b"tenant\n"
+    until(lambda: from_pod(made["spec"]["clusterIP"]), 30, "pods reach its cluster IP")
+    assert not from_pod(address)
