@@ -1,5 +1,7 @@
 #include "config/api/request.hpp"
 
+#include "config/base/shorten.hpp"
+
 #include <nlohmann/json.hpp>
 
 namespace troupe::api {
@@ -7,6 +9,8 @@ namespace {
 
 /// Keeps the order that Kubernetes answers in.
 using ordered = nlohmann::ordered_json;
+
+constexpr std::size_t longest_status_text = 64U << 10U; // bytes
 
 response answer(int code, const ordered& body) {
   // a message may quote what a client sent: bytes that are not UTF-8 are replaced, not thrown on
@@ -39,7 +43,7 @@ response status_of(const failure& why, const request& about) { return status_of(
 
 response status_of(const failure& why, const request& asked, std::string_view kind) {
   auto body = head("Failure");
-  body["message"] = why.message;
+  body["message"] = shortened(why.message, longest_status_text);
   body["reason"] = status_reason(why.reason);
   auto details = ordered::object();
   auto of_form =
@@ -58,9 +62,9 @@ response status_of(const failure& why, const request& asked, std::string_view ki
     if (!c.type.empty())
       entry["reason"] = c.type;
     if (!c.message.empty())
-      entry["message"] = c.message;
+      entry["message"] = shortened(c.message, longest_status_text);
     if (!c.field.empty())
-      entry["field"] = c.field;
+      entry["field"] = shortened(c.field, longest_status_text);
     details["causes"].push_back(std::move(entry));
   }
   if (why.retry_after_seconds != 0)

@@ -4,6 +4,7 @@
 #include "config/api/field_manager.hpp"
 #include "config/api/list_options.hpp"
 #include "config/api/peek.hpp"
+#include "config/base/shorten.hpp"
 
 #include <algorithm>
 #include <array>
@@ -236,6 +237,22 @@ std::string warning_value(std::string_view text) {
   return out + '"';
 }
 
+/// Some clients read no more than 100 header fields, and proxies few bytes of them.
+void add_warnings(fields& to, const std::vector<std::string>& all) {
+  constexpr std::size_t most = 80;
+  constexpr std::size_t most_bytes = 32U << 10U;
+  constexpr std::size_t longest = 4096;
+  std::size_t told = 0;
+  for (std::size_t bytes = 0; told < all.size() && told < most && bytes < most_bytes; ++told) {
+    auto value = warning_value(shortened(all[told], longest));
+    bytes += value.size();
+    to.add("Warning", std::move(value));
+  }
+  if (told < all.size())
+    to.add("Warning",
+           warning_value(std::to_string(all.size() - told) + " more warnings are left out"));
+}
+
 /// What a failure's Status advises; empty: do not try again by yourself.
 std::string retry_after(const api::response& from) {
   if (from.code < 400)
@@ -285,8 +302,7 @@ response to_http(const api::response& from) {
     out.fields.add(name, value);
   if (!out.fields.has("Cache-Control"))
     out.fields.add("Cache-Control", "no-cache, private");
-  for (const auto& text : from.warnings)
-    out.fields.add("Warning", warning_value(text));
+  add_warnings(out.fields, from.warnings);
   if (auto seconds = retry_after(from); !seconds.empty())
     out.fields.add("Retry-After", std::move(seconds));
   if (from.flow) {
