@@ -1,8 +1,8 @@
 #include "config/codec/json.hpp"
 
 #include "config/codec/dom.hpp"
+#include "config/codec/duplicates.hpp"
 #include "config/codec/files.hpp"
-#include "config/schema/walk.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -39,12 +39,12 @@ private:
     auto out = json::object();
     auto& members = out.get_ref<json::object_t&>();
     for (auto [key, part] : from) {
-      steps_.push_back({key, 0});
+      duplicates_.enter(key);
       auto [at, fresh] = members.insert_or_assign(std::string(key), value(part));
       (void)at;
-      if (!fresh && duplicates_ != nullptr)
-        duplicates_->push_back(path());
-      steps_.pop_back();
+      if (!fresh)
+        duplicates_.note();
+      duplicates_.leave();
     }
     return out;
   }
@@ -54,28 +54,14 @@ private:
     auto& parts = out.get_ref<json::array_t&>();
     parts.reserve(from.size());
     for (auto part : from) {
-      steps_.push_back({{}, parts.size()});
+      duplicates_.enter(parts.size());
       parts.push_back(value(part));
-      steps_.pop_back();
+      duplicates_.leave();
     }
     return out;
   }
 
-  /// Where the builder stands: made only when it is told.
-  std::string path() const {
-    std::string out;
-    for (const auto& one : steps_)
-      out = one.key.data() == nullptr ? out + "[" + std::to_string(one.number) + "]"
-                                      : schema::join_path(out, one.key);
-    return out;
-  }
-
-  struct step {
-    std::string_view key; // null: an element
-    std::size_t number = 0;
-  };
-  std::vector<std::string>* duplicates_;
-  std::vector<step> steps_;
+  duplicate_keys duplicates_;
 };
 
 /// The first key that stands twice in one object, or empty.

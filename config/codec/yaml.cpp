@@ -1,10 +1,10 @@
 // YAML to a tree. (yaml_write.cpp goes the other way.)
 #include "config/codec/yaml.hpp"
 
+#include "config/codec/duplicates.hpp"
 #include "config/codec/files.hpp"
 #include "config/codec/json.hpp"
 #include "config/codec/yaml_scalar.hpp"
-#include "config/schema/walk.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -22,6 +22,10 @@ namespace {
 /// Nodes of one text, aliases counted each time they are followed. A longer text may have one for
 /// each of its bytes.
 constexpr std::size_t max_nodes = 1'000'000;
+/// yaml-cpp takes about 500 bytes for each node, and holds the tokens of a whole flow collection
+/// before it tells of the first. So a request may have only so many of each.
+constexpr std::size_t max_written_nodes = 400'000;
+constexpr std::size_t max_flow_signs = 600'000;
 
 /// Thrown and caught within this file.
 struct bad_yaml {
@@ -31,7 +35,9 @@ struct bad_yaml {
 class builder {
 public:
   builder(std::vector<std::string>* duplicates, std::size_t bytes)
-      : duplicates_(duplicates), most_(std::max(max_nodes, bytes)) {}
+      : duplicates_(duplicates)
+      , most_(std::max(max_nodes, bytes))
+      , text_left_(2 * std::max(max_body_bytes, bytes)) {}
 
   json value(const YAML::Node& from) {
     if (++nodes_ > most_)
@@ -51,8 +57,11 @@ public:
   }
 
 private:
-  static json scalar(const YAML::Node& from) {
+  json scalar(const YAML::Node& from) {
     const auto& text = from.Scalar();
+    if (text.size() > text_left_)
+      throw bad_yaml{"too much text (aliases that multiply)"};
+    text_left_ -= text.size();
     const auto& tag = from.Tag();
     if (!is_utf8(text))
       throw bad_yaml{"text that is not UTF-8"};
@@ -68,17 +77,16 @@ private:
 
   json array(const YAML::Node& from) {
     auto out = json::array();
-    const auto length = path_.size();
     for (const auto& part : from) {
-      path_.append("[").append(std::to_string(out.size())).append("]");
+      duplicates_.enter(out.size());
       out.push_back(value(part));
-      path_.resize(length);
+      duplicates_.leave();
     }
     return out;
   }
 
   /// Keys are text: 80 and yes become "80" and "true".
-  static std::string key_of(const YAML::Node& node) {
+  std::string key_of(const YAML::Node& node) {
     if (!node.IsScalar())
       throw bad_yaml{"a key that is no scalar"};
     auto key = scalar(node);
@@ -88,18 +96,17 @@ private:
   json object(const YAML::Node& from) {
     auto out = json::object();
     auto merged = json::object();
-    const auto length = path_.size();
     for (const auto& pair : from) {
       if (pair.first.IsScalar() && pair.first.Scalar() == "<<" && pair.first.Tag() != "!") {
         merge(merged, value(pair.second));
         continue;
       }
       auto key = key_of(pair.first);
-      path_ = schema::join_path(path_, key);
-      if (out.contains(key) && duplicates_ != nullptr)
-        duplicates_->push_back(path_);
+      duplicates_.enter(key);
+      if (out.contains(key))
+        duplicates_.note();
       out[key] = value(pair.second);
-      path_.resize(length);
+      duplicates_.leave();
     }
     for (auto& [key, part] : merged.items())
       if (!out.contains(key))
@@ -121,9 +128,9 @@ private:
         into[key] = std::move(part);
   }
 
-  std::vector<std::string>* duplicates_;
+  duplicate_keys duplicates_;
   std::size_t most_;
-  std::string path_;
+  std::size_t text_left_; // bytes of scalars and keys, aliases counted each time
   std::size_t nodes_ = 0;
   std::size_t depth_ = 0;
 };
@@ -132,10 +139,11 @@ private:
 /// every document must begin behind the one before it.
 class progress_check final : public YAML::EventHandler {
 public:
-  static void of(const std::string& text) {
+  static void of(const std::string& text, std::size_t most_nodes) {
     std::istringstream in(text);
     YAML::Parser parser(in);
     progress_check check;
+    check.left_ = most_nodes;
     while (parser.HandleNextDocument(check)) {
     }
   }
@@ -146,29 +154,42 @@ public:
     last_ = at.pos;
   }
   void OnDocumentEnd() override {}
-  void OnNull(const YAML::Mark&, YAML::anchor_t) override {}
+  void OnNull(const YAML::Mark&, YAML::anchor_t) override { count(); }
   void OnAlias(const YAML::Mark&, YAML::anchor_t) override {}
   void OnScalar(const YAML::Mark&, const std::string&, YAML::anchor_t,
-                const std::string&) override {}
+                const std::string&) override {
+    count();
+  }
   void OnSequenceStart(const YAML::Mark&, const std::string&, YAML::anchor_t,
-                       YAML::EmitterStyle::value) override {}
+                       YAML::EmitterStyle::value) override {
+    count();
+  }
   void OnSequenceEnd() override {}
   void OnMapStart(const YAML::Mark&, const std::string&, YAML::anchor_t,
-                  YAML::EmitterStyle::value) override {}
+                  YAML::EmitterStyle::value) override {
+    count();
+  }
   void OnMapEnd() override {}
 
 private:
+  void count() {
+    if (left_-- == 0)
+      throw bad_yaml{"more than " + std::to_string(max_written_nodes) + " nodes; send it as JSON"};
+  }
+
   int last_ = -1;
+  std::size_t left_ = 0;
 };
 
-result<std::vector<json>> documents_of(std::string_view text,
-                                       std::vector<std::string>* duplicates) {
+result<std::vector<json>> documents_of(std::string_view text, std::vector<std::string>* duplicates,
+                                       std::size_t most_nodes) {
   std::vector<json> out;
   try {
     const std::string copy(text);
-    progress_check::of(copy);
+    progress_check::of(copy, most_nodes);
+    builder build(duplicates, text.size());
     for (const auto& document : YAML::LoadAll(copy)) {
-      auto tree = builder(duplicates, text.size()).value(document);
+      auto tree = build.value(document);
       if (!tree.is_null())
         out.push_back(std::move(tree));
     }
@@ -183,7 +204,7 @@ result<std::vector<json>> documents_of(std::string_view text,
 } // namespace
 
 result<std::vector<json>> read_yaml_file(std::string_view text) {
-  return documents_of(text, nullptr);
+  return documents_of(text, nullptr, std::string_view::npos);
 }
 
 result<std::vector<json>> read_yaml_documents(std::string_view text,
@@ -192,7 +213,12 @@ result<std::vector<json>> read_yaml_documents(std::string_view text,
     return failure{reason::too_large, "the text has " + std::to_string(text.size())
                                         + " bytes, more than the allowed "
                                         + std::to_string(max_body_bytes)};
-  return documents_of(text, duplicates);
+  auto signs = std::ranges::count_if(text, [](char c) { return c == ',' || c == '[' || c == '{'; });
+  if (static_cast<std::size_t>(signs) > max_flow_signs)
+    return failure{reason::too_large, "the YAML has " + std::to_string(signs)
+                                        + " commas and brackets, more than the allowed "
+                                        + std::to_string(max_flow_signs) + "; send it as JSON"};
+  return documents_of(text, duplicates, max_written_nodes);
 }
 
 result<json> read_yaml(std::string_view text, std::vector<std::string>* duplicates) {

@@ -81,13 +81,14 @@ public:
   void object(const json& tree, std::size_t indent, bool started) {
     for (const auto& [key, part] : tree.items()) {
       if (!started)
-        out.append(indent, ' ');
+        pad(indent);
       started = false;
       auto from = out.size();
       text(key, indent, true);
       auto beside = part.is_array() ? indent : indent + 2;
       if (out.size() - from > longest_key) { // such a key has a line of its own (YAML 1.2, 8.2.2)
-        out.insert(from, "? ").append("\n").append(indent, ' ');
+        out.insert(from, "? ").append("\n");
+        pad(indent);
         beside = indent + 2;
       }
       out += ':';
@@ -98,14 +99,28 @@ public:
   void array(const json& tree, std::size_t indent, bool started) {
     for (const auto& part : tree) {
       if (!started)
-        out.append(indent, ' ');
+        pad(indent);
       started = false;
       out += "- ";
       value(part, indent + 2, true);
     }
   }
 
+  /// Deep nesting would multiply the text by 500. Once this holds, what is written is of no use.
+  bool too_wide() const { return gave_up_; }
+
 private:
+  std::size_t padding_ = 0; // bytes of indentation
+  bool gave_up_ = false;
+
+  std::string& pad(std::size_t indent) {
+    gave_up_ = gave_up_ || padding_ > 4 * (out.size() - padding_) + (8U << 20U);
+    if (gave_up_)
+      return out;
+    padding_ += indent;
+    return out.append(indent, ' ');
+  }
+
   void text(const std::string& text, std::size_t indent, bool key = false) {
     if (!key && indent > 0 && text.find('\n') != std::string::npos && !has_control(text)
         && text.find_first_not_of('\n') != std::string::npos)
@@ -133,7 +148,7 @@ private:
       auto to = std::min(text.find('\n', from), text.size());
       out += '\n';
       if (to > from)
-        out.append(indent, ' ').append(text, from, to - from);
+        pad(indent).append(text, from, to - from);
       from = to + 1;
     }
   }
@@ -147,6 +162,8 @@ std::string write_yaml(const json& tree) {
     tree.is_object() ? with.object(tree, 0, false) : with.array(tree, 0, false);
   else
     with.value(tree, 0, true);
+  if (with.too_wide()) // JSON is YAML too
+    return tree.dump() + "\n";
   return std::move(with.out);
 }
 

@@ -5,6 +5,8 @@ namespace {
 
 class indenter {
 public:
+  explicit indenter(std::size_t room) : room_(room) {}
+
   void take(char c) {
     if (in_text_)
       return take_text(c);
@@ -31,8 +33,12 @@ private:
     escaped_ = c == '\\' && !escaped_;
     out_ += c;
   }
-  void line(std::size_t depth) { out_.append("\n").append(2 * depth, ' '); }
+  void line(std::size_t depth) {
+    if (out_.size() < room_)
+      out_.append("\n").append(2 * depth, ' ');
+  }
 
+  std::size_t room_; // bytes after which lines are no longer broken
   std::string out_;
   std::size_t depth_ = 0;
   bool opened_ = false; // the last thing was an opening bracket
@@ -43,7 +49,7 @@ private:
 } // namespace
 
 std::string indented(std::string_view json) {
-  indenter out;
+  indenter out{4 * json.size() + (8U << 20U)}; // deep nesting would multiply the text by 500
   for (const char c : json)
     out.take(c);
   return out.done();
