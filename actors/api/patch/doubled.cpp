@@ -5,6 +5,8 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <string>
+#include <unordered_map>
 #include <vector>
 
 namespace troupe::patch {
@@ -12,21 +14,25 @@ namespace {
 
 using json = nlohmann::json;
 
-std::size_t count_of(const json& list, const json& entry, std::string_view key) {
-  return static_cast<std::size_t>(std::count_if(
-    list.begin(), list.end(), [&](const json& e) { return same_entry(e, entry, key); }));
-}
+/// Entries of one key are compared each with each. More than these are merged as any others are.
+constexpr std::size_t most_of_one_key = 16;
 
-/// Takes the entries of one key out of a list.
-std::vector<json> take(json& list, const json& like, std::string_view key) {
+/// What there is of one merge key.
+struct same_key {
+  std::size_t wanted = 0;
+  std::vector<std::size_t> live; // places in the target
+  std::vector<std::size_t> sent; // places in the patch
+  bool merges = false;           // the patch has an entry that is no order to replace
+  bool doubled() const {
+    return merges && wanted > 0 && (wanted > 1 || live.size() > 1)
+           && std::max(live.size(), sent.size()) <= most_of_one_key;
+  }
+};
+
+std::vector<json> take(json& list, const std::vector<std::size_t>& places) {
   std::vector<json> taken;
-  auto kept = json::array();
-  for (auto& entry : list)
-    if (same_entry(entry, like, key))
-      taken.push_back(std::move(entry));
-    else
-      kept.push_back(std::move(entry));
-  list = std::move(kept);
+  for (auto at : places)
+    taken.push_back(std::move(list[at]));
   return taken;
 }
 
@@ -71,23 +77,44 @@ result<std::vector<json>> merged(std::vector<json> live, std::vector<json> sent,
 
 result<void> merge_doubled(json& target, json& patch, std::string_view key, const json& order,
                            const merge_entry& merge) {
-  for (std::size_t i = 0; i < patch.size();) {
-    const auto one = patch[i];
-    auto wanted = count_of(order, one, key);
-    auto replaces = one.is_object() && one.contains("$patch") && one["$patch"] != "delete";
-    if (!one.is_object() || !one.contains(key) || replaces
-        || (wanted < 2 && (wanted == 0 || count_of(target, one, key) < 2))) {
-      ++i;
-      continue;
-    }
-    auto first = std::find_if(target.begin(), target.end(),
-                              [&](const json& e) { return same_entry(e, one, key); });
-    auto place = first - target.begin();
-    auto live = take(target, one, key);
-    OR_RETURN(auto all, merged(std::move(live), take(patch, one, key), wanted, key, merge));
-    auto& list = target.get_ref<json::array_t&>();
-    list.insert(list.begin() + place, all.begin(), all.end());
+  std::unordered_map<std::string, same_key> all;
+  std::vector<same_key*> of_sent;
+  std::vector<same_key*> of_live;
+  for (const auto& one : patch) {
+    auto& group = all[identity_of(one, key)];
+    group.sent.push_back(of_sent.size());
+    group.merges |= one.is_object() && one.contains(key)
+                    && (!one.contains("$patch") || one["$patch"] == "delete");
+    of_sent.push_back(&group);
   }
+  for (const auto& one : target) {
+    auto& group = all[identity_of(one, key)];
+    group.live.push_back(of_live.size());
+    of_live.push_back(&group);
+  }
+  for (const auto& one : order)
+    ++all[identity_of(one, key)].wanted;
+  auto list = json::array();
+  auto rest = json::array();
+  auto put = [&](const same_key& group) -> result<void> {
+    OR_RETURN(auto entries,
+              merged(take(target, group.live), take(patch, group.sent), group.wanted, key, merge));
+    for (auto& entry : entries)
+      list.push_back(std::move(entry));
+    return {};
+  };
+  for (std::size_t i = 0; i < of_live.size(); ++i)
+    if (!of_live[i]->doubled())
+      list.push_back(std::move(target[i]));
+    else if (of_live[i]->live.front() == i)
+      CHECK_RETURN(put(*of_live[i]));
+  for (std::size_t i = 0; i < of_sent.size(); ++i)
+    if (!of_sent[i]->doubled())
+      rest.push_back(std::move(patch[i]));
+    else if (of_sent[i]->live.empty() && of_sent[i]->sent.front() == i)
+      CHECK_RETURN(put(*of_sent[i]));
+  target = std::move(list);
+  patch = std::move(rest);
   return {};
 }
 

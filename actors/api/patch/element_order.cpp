@@ -12,13 +12,9 @@ using json = nlohmann::json;
 
 constexpr std::size_t nowhere = static_cast<std::size_t>(-1);
 
-std::size_t index_in(const json& list, const json& entry, std::string_view key) {
-  if (!list.is_array())
-    return nowhere;
-  for (std::size_t i = 0; i < list.size(); ++i)
-    if (same_entry(list[i], entry, key))
-      return i;
-  return nowhere;
+std::size_t index_in(const first_places& list, const std::string& identity) {
+  auto at = list.find(identity);
+  return at == list.end() ? nowhere : at->second;
 }
 
 struct placed {
@@ -29,20 +25,31 @@ struct placed {
 
 } // namespace
 
-bool same_entry(const json& a, const json& b, std::string_view key) {
-  if (key.empty() || !a.is_object() || !b.is_object())
-    return a == b;
-  auto left = a.find(key);
-  auto right = b.find(key);
-  return left != a.end() && right != b.end() && *left == *right;
+std::string identity_of(const json& entry, std::string_view key) {
+  if (key.empty() || !entry.is_object())
+    return entry.dump();
+  auto at = entry.find(key);
+  return at == entry.end() ? std::string{} : "=" + at->dump();
+}
+
+first_places places_in(const json& list, std::string_view key) {
+  first_places out;
+  if (list.is_array())
+    for (std::size_t i = 0; i < list.size(); ++i)
+      if (auto identity = identity_of(list[i], key); !identity.empty())
+        out.emplace(std::move(identity), i);
+  return out;
 }
 
 json in_order(json merged, const json& wanted, const json& live, std::string_view key) {
   std::vector<placed> named;
   std::vector<placed> others;
+  const auto in_wanted = places_in(wanted, key);
+  const auto in_live = places_in(live, key);
   for (auto& entry : merged) {
-    auto at = index_in(wanted, entry, key);
-    auto was = index_in(live, entry, key);
+    auto identity = identity_of(entry, key);
+    auto at = index_in(in_wanted, identity);
+    auto was = index_in(in_live, identity);
     (at == nowhere ? others : named).push_back({std::move(entry), at, was});
   }
   std::stable_sort(named.begin(), named.end(),
@@ -62,11 +69,12 @@ json in_order(json merged, const json& wanted, const json& live, std::string_vie
 }
 
 bool follows_order(const json& list, const json& order, std::string_view key) {
+  const auto places = places_in(order, key);
   std::size_t last = 0;
   for (const auto& entry : list) {
     if (entry.is_object() && entry.contains("$patch"))
       continue;
-    auto at = index_in(order, entry, key);
+    auto at = index_in(places, identity_of(entry, key));
     if (at == nowhere || at < last)
       return false;
     last = at;

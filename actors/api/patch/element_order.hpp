@@ -4,13 +4,21 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <cstddef>
+#include <string>
 #include <string_view>
+#include <unordered_map>
 
 namespace troupe::patch {
 
-/// Entries of a list are the same when their merge keys are; primitives (empty `key`) when they are
-/// equal.
-bool same_entry(const nlohmann::json& a, const nlohmann::json& b, std::string_view key);
+/// Entries of a list are the same when these texts are: when their merge keys are equal, or of
+/// primitives (empty `key`) when they themselves are. Empty for an object that lacks the key: it is
+/// the same as no other.
+std::string identity_of(const nlohmann::json& entry, std::string_view key);
+
+/// Where each identity stands first in a list.
+using first_places = std::unordered_map<std::string, std::size_t>;
+first_places places_in(const nlohmann::json& list, std::string_view key);
 
 /// The entries that `wanted` names in its order; the others in the order of `live`, each before the
 /// first named one that it stood before in `live`.

@@ -1,7 +1,9 @@
 #include "actors/api/patch/patch.hpp"
+#include "config/codec/json.hpp"
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <charconv>
 
 namespace troupe::patch {
@@ -10,7 +12,13 @@ namespace {
 using json = nlohmann::json;
 
 constexpr std::size_t most_operations = 10'000;
-constexpr std::size_t most_copied_bytes = 8 << 20;
+
+/// What the operations of one patch have cost beyond their own length.
+struct patch_cost {
+  std::size_t copied = 0;  // bytes of values that were copied, or moved to a deeper place
+  std::size_t shifted = 0; // items of lists that moved up or down
+};
+constexpr patch_cost highest_cost{.copied = codec::max_body_bytes, .shifted = 100'000'000};
 
 failure bad(std::string message) {
   return {.reason = reason::bad_request, .message = std::move(message)};
@@ -78,11 +86,29 @@ struct operation {
   const std::string& name;
   const std::string& path;
   std::vector<std::string> steps;
+  patch_cost& cost;
 
   failure missing() const {
     return refused(name + " operation does not apply: doc is missing path: \"" + path + "\"");
   }
 };
+
+std::size_t depth_of(const json& value) {
+  std::size_t below = 0;
+  if (!value.is_structured())
+    return 0;
+  for (const auto& part : value)
+    below = std::max(below, depth_of(part));
+  return below + 1;
+}
+
+/// Without this, each operation could hang one deep value below the other.
+result<void> check_depth(const operation& op, const json& value) {
+  if (op.steps.size() + depth_of(value) > codec::max_depth)
+    return refused(op.name + " operation would nest the document deeper than "
+                   + std::to_string(codec::max_depth) + " levels");
+  return {};
+}
 
 result<void> add(json& root, const operation& op, json value) {
   if (op.steps.empty()) {
@@ -105,6 +131,7 @@ result<void> add(json& root, const operation& op, json value) {
   if (!index || *index > parent->size())
     return refused(op.name + " operation does not apply: index is out of range: \"" + op.path
                    + "\"");
+  op.cost.shifted += parent->size() - *index;
   parent->insert(parent->begin() + static_cast<std::ptrdiff_t>(*index), std::move(value));
   return {};
 }
@@ -117,10 +144,13 @@ result<json> take(json& root, const operation& op) {
   if (!target)
     return op.missing();
   json out = std::move(*target);
-  if (parent->is_object())
+  if (parent->is_object()) {
     parent->erase(op.steps.back());
-  else
-    parent->erase(*index_of(op.steps.back()));
+  } else {
+    auto index = *index_of(op.steps.back());
+    op.cost.shifted += parent->size() - index;
+    parent->erase(index);
+  }
   return out;
 }
 
@@ -135,40 +165,42 @@ result<json> source(json& root, const json& entry, const operation& op) {
   if (!from)
     return bad("a " + op.name + " operation needs \"from\"");
   OR_RETURN(auto steps, steps_of(*from));
-  operation there{op.name, *from, std::move(steps)};
-  if (op.name == "move") {
-    auto inside = op.steps.size() > there.steps.size()
-                  && std::equal(there.steps.begin(), there.steps.end(), op.steps.begin());
-    if (inside)
-      return refused("move operation does not apply: a value cannot be moved into itself");
+  operation there{op.name, *from, std::move(steps), op.cost};
+  auto moves = op.name == "move";
+  auto deeper = op.steps.size() > there.steps.size();
+  if (moves && deeper && std::equal(there.steps.begin(), there.steps.end(), op.steps.begin()))
+    return refused("move operation does not apply: a value cannot be moved into itself");
+  if (moves && !deeper)
     return take(root, there);
-  }
   auto* value = find(root, there.steps);
   if (!value)
     return there.missing();
-  return *value;
+  if ((op.cost.copied += value->dump().size()) > highest_cost.copied)
+    return refused(op.name + " operations would make the document too large");
+  CHECK_RETURN(check_depth(op, *value));
+  return moves ? take(root, there) : result<json>{*value};
 }
 
-result<void> perform(json& root, const json& entry, std::size_t& copied) {
+result<void> perform(json& root, const json& entry, patch_cost& cost) {
   const auto* name = entry.is_object() ? text_member(entry, "op") : nullptr;
   const auto* path = name ? text_member(entry, "path") : nullptr;
   if (!path)
     return bad("a JSON patch is a list of operations with \"op\" and \"path\"");
   OR_RETURN(auto steps, steps_of(*path));
-  operation op{*name, *path, std::move(steps)};
+  operation op{*name, *path, std::move(steps), cost};
   if (op.name == "remove") {
     OR_RETURN([[maybe_unused]] auto gone, take(root, op));
     return {};
   }
   if (op.name == "move" || op.name == "copy") {
     OR_RETURN(auto value, source(root, entry, op));
-    if (op.name == "copy" && (copied += value.dump().size()) > most_copied_bytes)
-      return refused("copy operations would make the document too large");
     return add(root, op, std::move(value));
   }
   auto value = entry.find("value");
   if (value == entry.end() && (op.name == "add" || op.name == "replace" || op.name == "test"))
     return bad("a " + op.name + " operation needs \"value\"");
+  if (op.name == "add" || op.name == "replace")
+    CHECK_RETURN(check_depth(op, *value));
   if (op.name == "add")
     return add(root, op, *value);
   if (op.name != "replace" && op.name != "test")
@@ -195,9 +227,13 @@ result<json> apply_json(json target, const json& patch) {
     return failure{.reason = reason::too_large,
                    .message = "the allowed maximum operations in a JSON patch is 10000, got "
                               + std::to_string(patch.size())};
-  std::size_t copied = 0;
-  for (const auto& entry : patch)
-    CHECK_RETURN(perform(target, entry, copied));
+  patch_cost cost;
+  for (const auto& entry : patch) {
+    CHECK_RETURN(perform(target, entry, cost));
+    if (cost.shifted > highest_cost.shifted)
+      return refused("too many operations add to or remove from the start of a long list; "
+                     "replace the list instead");
+  }
   return target;
 }
 

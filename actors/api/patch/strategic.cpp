@@ -6,6 +6,8 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <set>
+#include <unordered_set>
 
 namespace troupe::patch {
 namespace {
@@ -17,6 +19,9 @@ constexpr std::string_view directive = "$patch";
 constexpr std::string_view retain_keys = "$retainKeys";
 constexpr std::string_view set_order = "$setElementOrder/";
 constexpr std::string_view delete_from = "$deleteFromPrimitiveList/";
+
+/// Bytes of entries that a patch merges into more than once. All its other work is linear.
+constexpr std::size_t most_merged_again = 4U << 20U;
 
 failure bad(std::string message) {
   return {.reason = reason::bad_request, .message = std::move(message)};
@@ -76,14 +81,13 @@ json without_directives(const json& patch) {
   return out;
 }
 
-result<json> merge_map(json target, const json& patch, const schema::type* of);
+result<json> merge_map(json target, const json& patch, const schema::type* of, std::size_t& again);
 
 result<void> keep_only(json& target, const json& patch, const json& keys) {
   if (!keys.is_array())
     return bad("invalid patch format of retainKeys");
-  auto listed = [&](const std::string& key) {
-    return std::find(keys.begin(), keys.end(), json(key)) != keys.end();
-  };
+  const auto names = places_in(keys, {});
+  auto listed = [&](const std::string& key) { return names.contains(identity_of(key, {})); };
   for (const auto& [key, value] : patch.items())
     if (!is_directive(key) && !value.is_null() && !listed(key))
       return bad("invalid patch format of retainKeys: the patch sets " + key
@@ -99,7 +103,8 @@ failure no_merge_key(const json& entry, std::string_view key) {
 
 /// A list of objects, entry by entry. `$patch: replace` anywhere in it replaces the whole list.
 result<json> merge_objects(json target, const json& patch, const schema::type* element,
-                           std::string_view key) {
+                           std::string_view key, std::size_t& again) {
+  std::unordered_set<std::string> deleted;
   auto additions = json::array();
   auto replace = false;
   for (const auto& entry : patch) {
@@ -112,9 +117,7 @@ result<json> merge_objects(json target, const json& patch, const schema::type* e
       auto id = entry.find(key);
       if (id == entry.end())
         return no_merge_key(entry, key);
-      auto gone = std::remove_if(target.begin(), target.end(),
-                                 [&](const json& e) { return same_entry(e, entry, key); });
-      target.erase(gone, target.end());
+      deleted.insert(identity_of(entry, key));
     } else if (*kind == "replace") {
       replace = true;
     } else if (*kind == "merge") {
@@ -125,33 +128,42 @@ result<json> merge_objects(json target, const json& patch, const schema::type* e
   }
   if (replace)
     return without_directives(additions);
+  if (!deleted.empty())
+    std::erase_if(target.get_ref<json::array_t&>(),
+                  [&](const json& e) { return deleted.contains(identity_of(e, key)); });
+  auto places = places_in(target, key);
+  std::unordered_set<std::size_t> touched;
   for (const auto& entry : additions) {
     if (!entry.contains(key))
       return no_merge_key(entry, key);
-    auto found = std::find_if(target.begin(), target.end(),
-                              [&](const json& e) { return same_entry(e, entry, key); });
-    if (found == target.end()) {
+    auto [place, fresh] = places.emplace(identity_of(entry, key), target.size());
+    auto first = touched.insert(place->second).second;
+    if (fresh) {
       target.push_back(without_directives(entry));
-    } else {
-      OR_RETURN(*found, merge_map(std::move(*found), entry, element));
+      continue;
     }
+    auto& found = target[place->second];
+    if (!first && (again += found.dump().size()) > most_merged_again)
+      return bad("the patch names the entry " + std::string{key} + place->first
+                 + " of a list too often; name each entry once");
+    OR_RETURN(found, merge_map(std::move(found), entry, element, again));
   }
   return target;
 }
 
-json merge_primitives(json target, const json& patch) {
-  for (const auto& entry : patch)
-    target.push_back(entry);
+json merge_primitives(const json& target, const json& patch) {
+  std::unordered_set<std::string> seen;
   auto out = json::array();
-  for (auto& entry : target)
-    if (std::find(out.begin(), out.end(), entry) == out.end())
-      out.push_back(std::move(entry));
+  for (const auto* list : {&target, &patch})
+    for (const auto& entry : *list)
+      if (seen.insert(identity_of(entry, {})).second)
+        out.push_back(entry);
   return out;
 }
 
 /// `order`: what `$setElementOrder` names; null: nothing does.
 result<json> merge_list(const json& target, const json& patch, const member_rule& rule,
-                        const json& order = {}) {
+                        std::size_t& again, const json& order = {}) {
   if (!rule.merge)
     return without_directives(patch);
   auto objects =
@@ -165,15 +177,15 @@ result<json> merge_list(const json& target, const json& patch, const member_rule
   auto rest = patch;
   if (order.is_array())
     CHECK_RETURN(merge_doubled(live, rest, rule.merge_key, order, [&](json entry, const json& one) {
-      return merge_map(std::move(entry), one, element);
+      return merge_map(std::move(entry), one, element, again);
     }));
-  OR_RETURN(auto merged, merge_objects(std::move(live), rest, element, rule.merge_key));
+  OR_RETURN(auto merged, merge_objects(std::move(live), rest, element, rule.merge_key, again));
   return in_order(std::move(merged), patch, target, rule.merge_key);
 }
 
 /// `$setElementOrder/KEY` together with the patch's own list of that key.
 result<void> merge_ordered(json& target, const json& patch, const std::string& key,
-                           const json& order, const member_rule& rule) {
+                           const json& order, const member_rule& rule, std::size_t& again) {
   if (!order.is_array())
     return bad("invalid patch format of setElementOrder list");
   const auto live = target.contains(key) ? target[key] : json();
@@ -186,7 +198,7 @@ result<void> merge_ordered(json& target, const json& patch, const std::string& k
     return {};
   auto merged = live.is_array() ? live : without_directives(*list);
   if (live.is_array() && patched) {
-    OR_RETURN(merged, merge_list(live, *list, rule, order));
+    OR_RETURN(merged, merge_list(live, *list, rule, again, order));
   }
   target[key] =
     in_order(std::move(merged), order, live.is_array() ? live : json::array(), rule.merge_key);
@@ -197,10 +209,9 @@ void delete_primitives(json& target, const std::string& key, const json& values)
   auto list = target.find(key);
   if (list == target.end() || !list->is_array())
     return;
-  auto gone = std::remove_if(list->begin(), list->end(), [&](const json& entry) {
-    return std::find(values.begin(), values.end(), entry) != values.end();
-  });
-  list->erase(gone, list->end());
+  const auto gone = places_in(values, {});
+  std::erase_if(list->get_ref<json::array_t&>(),
+                [&](const json& entry) { return gone.contains(identity_of(entry, {})); });
 }
 
 void set_member(json& target, const std::string& key, json value) {
@@ -211,7 +222,7 @@ void set_member(json& target, const std::string& key, json value) {
 }
 
 result<void> merge_member(json& target, const std::string& key, const json& value,
-                          const schema::type* of) {
+                          const schema::type* of, std::size_t& again) {
   auto old = target.find(key);
   if (old == target.end() || old->type() != value.type()) {
     set_member(target, key, without_directives(value));
@@ -219,16 +230,16 @@ result<void> merge_member(json& target, const std::string& key, const json& valu
   }
   auto rule = rule_of(of, key);
   if (value.is_object() && !rule.replace) {
-    OR_RETURN(*old, merge_map(std::move(*old), value, rule.of));
+    OR_RETURN(*old, merge_map(std::move(*old), value, rule.of, again));
   } else if (value.is_array()) {
-    OR_RETURN(*old, merge_list(*old, value, rule));
+    OR_RETURN(*old, merge_list(*old, value, rule, again));
   } else {
     set_member(target, key, without_directives(value));
   }
   return {};
 }
 
-result<json> merge_map(json target, const json& patch, const schema::type* of) {
+result<json> merge_map(json target, const json& patch, const schema::type* of, std::size_t& again) {
   if (auto kind = patch.find(directive); kind != patch.end()) {
     if (*kind != "replace" && *kind != "delete")
       return bad("unknown patch type: " + kind->dump() + " in map: " + patch.dump());
@@ -240,13 +251,13 @@ result<json> merge_map(json target, const json& patch, const schema::type* of) {
   }
   if (auto keys = patch.find(retain_keys); keys != patch.end())
     CHECK_RETURN(keep_only(target, patch, *keys));
-  std::vector<std::string> ordered;
+  std::set<std::string> ordered;
   for (const auto& [name, order] : patch.items()) {
     if (!starts_with(name, set_order))
       continue;
     auto key = name.substr(set_order.size());
-    CHECK_RETURN(merge_ordered(target, patch, key, order, rule_of(of, key)));
-    ordered.push_back(std::move(key));
+    CHECK_RETURN(merge_ordered(target, patch, key, order, rule_of(of, key), again));
+    ordered.insert(std::move(key));
   }
   for (const auto& [key, value] : patch.items()) {
     if (starts_with(key, delete_from)) {
@@ -255,9 +266,9 @@ result<json> merge_map(json target, const json& patch, const schema::type* of) {
       delete_primitives(target, key.substr(delete_from.size()), value);
       continue;
     }
-    auto done = value.is_array() && std::find(ordered.begin(), ordered.end(), key) != ordered.end();
+    auto done = value.is_array() && ordered.contains(key);
     if (!is_directive(key) && !done)
-      CHECK_RETURN(merge_member(target, key, value, of));
+      CHECK_RETURN(merge_member(target, key, value, of, again));
   }
   return target;
 }
@@ -269,7 +280,8 @@ result<json> apply_strategic(json target, const json& patch, const schema::type&
     return bad("a strategic merge patch must be an object");
   if (!target.is_object())
     target = json::object();
-  return merge_map(std::move(target), patch, &of);
+  std::size_t again = 0;
+  return merge_map(std::move(target), patch, &of, again);
 }
 
 } // namespace troupe::patch
