@@ -2,6 +2,8 @@
 
 #include "actors/api/apply/shared.hpp"
 #include "actors/api/apply/typed.hpp"
+#include "actors/api/apply/union_of.hpp"
+#include "config/base/shorten.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -14,6 +16,7 @@ namespace {
 using json = nlohmann::json;
 
 constexpr std::string_view first_manager = "before-first-apply";
+constexpr std::size_t most_conflict_bytes = 32U << 10U; // of the fields that a refusal lists
 
 /// What is there before the first apply belongs to somebody: nothing of it is lost unasked.
 void record_the_past(managers& m, const writing& w, const json& live) {
@@ -27,10 +30,14 @@ void record_the_past(managers& m, const writing& w, const json& live) {
 /// All that is owned, the applier's new claim included, by the version that it is said in.
 std::map<std::string, path_set> all_claims(const managers& m, const writing& w, const identity& me,
                                            const path_set& mine) {
-  std::map<std::string, path_set> out{{w.api_version, mine}};
+  std::map<std::string, std::vector<path_set>> each;
+  each[w.api_version].push_back(mine);
   for (const auto& e : m.entries())
     if (e.who() != me)
-      out[e.api_version].unite(e.fields.set());
+      each[e.api_version].push_back(e.fields.set());
+  std::map<std::string, path_set> out;
+  for (auto& [version, sets] : each)
+    out[version] = union_of(std::move(sets));
   return out;
 }
 
@@ -79,19 +86,6 @@ std::string name_of(const identity& who) {
     out += " with subresource " + in_quotes(who.subresource);
   if (who.how == operation::update)
     out += " using " + who.api_version;
-  return out;
-}
-
-std::string message_of(const std::vector<conflict>& conflicts, const std::vector<cause>& causes) {
-  if (causes.size() == 1)
-    return "Apply failed with 1 conflict: " + causes[0].message + ": " + causes[0].field;
-  std::string out = "Apply failed with " + std::to_string(causes.size()) + " conflicts: ";
-  auto first = true;
-  for (const auto& c : conflicts) {
-    out += std::string{std::exchange(first, false) ? "" : "\n"} + "conflicts with "
-           + name_of(c.with) + ":";
-    c.fields.each([&](const path& p) { out += "\n- " + to_text(p); });
-  }
   return out;
 }
 
@@ -146,13 +140,27 @@ outcome apply(managers& m, const writing& w, const json* live, const json& confi
 
 failure conflict_failure(const std::vector<conflict>& conflicts) {
   failure out{.reason = reason::conflict, .message = {}};
-  for (const auto& c : conflicts)
+  std::size_t count = 0;
+  std::string list;
+  for (const auto& c : conflicts) {
+    auto who = shortened(name_of(c.with), 1024);
+    auto named = false;
     c.fields.each([&](const path& p) {
-      out.causes.push_back({.field = to_text(p),
-                            .type = "FieldManagerConflict",
-                            .message = "conflict with " + name_of(c.with)});
+      ++count;
+      if (list.size() > most_conflict_bytes)
+        return;
+      if (!std::exchange(named, true))
+        list += (list.empty() ? "conflicts with " : "\nconflicts with ") + who + ":";
+      out.causes.push_back(
+        {.field = to_text(p), .type = "FieldManagerConflict", .message = "conflict with " + who});
+      list += "\n- " + out.causes.back().field;
     });
-  out.message = message_of(conflicts, out.causes);
+  }
+  if (count > out.causes.size())
+    list += "\nand " + std::to_string(count - out.causes.size()) + " more";
+  out.message = count == 1 ? "Apply failed with 1 conflict: " + out.causes[0].message + ": "
+                               + out.causes[0].field
+                           : "Apply failed with " + std::to_string(count) + " conflicts: " + list;
   return out;
 }
 

@@ -2,7 +2,7 @@
 #include "actors/api/apply/atoms.hpp"
 #include "actors/api/apply/typed.hpp"
 
-#include <algorithm>
+#include <set>
 
 namespace troupe::apply {
 namespace {
@@ -26,7 +26,10 @@ public:
   std::vector<std::string> problems;
 
 private:
-  void say(const std::string& what) { problems.push_back(to_text(at_) + ": " + what); }
+  void say(const std::string& what) {
+    if (problems.size() < most_problems)
+      problems.push_back(to_text(at_) + ": " + what);
+  }
 
   void members(const schema::type& of, json& value) {
     for (auto& [name, part] : value.items()) {
@@ -42,16 +45,15 @@ private:
 
   void entries(const schema::type& list, json& value) {
     auto atomic = list.list == schema::list_kind::atomic;
-    std::vector<step> seen;
+    std::set<step> seen;
     std::size_t number = 0;
     for (auto& e : value) {
       auto here = atomic ? step{step::kind::index, std::to_string(number)} : entry_step(list, e);
       ++number;
       if (!atomic && !well_formed(list, e, number - 1))
         continue;
-      if (!atomic && std::find(seen.begin(), seen.end(), here) != seen.end())
+      if (!atomic && !seen.insert(here).second)
         say("duplicate entries for key " + to_text(here));
-      seen.push_back(here);
       at_.push_back(std::move(here));
       this->value(list.element, e);
       at_.pop_back();

@@ -61,6 +61,11 @@ public:
   }
 
 private:
+  /// Equal members are passed over at once down to this depth. Further down that test would read
+  /// what differs once more for each level above it.
+  static constexpr int compared_whole = 12;
+  int depth_ = 0;
+
   void members(const schema::type* of, const json* before, const json* after, bool made,
                difference& out) {
     static const json nothing = json::object();
@@ -74,10 +79,12 @@ private:
       const auto& name = only_right ? r.key() : l.key();
       const json* was = only_right ? nullptr : &*l;
       const json* is = only_left ? nullptr : &*r;
-      if (!was || !is || *was != *is) {
+      if (!was || !is || depth_ > compared_whole || *was != *is) {
         auto m = member_of(of, name);
         auto kept = made && m.declared && is_made_empty(*m.declared);
+        ++depth_;
         note(out, {step::kind::field, name}, values(m.of, was, is, kept));
+        --depth_;
       }
       if (!only_right)
         ++l;

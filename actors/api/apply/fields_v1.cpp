@@ -1,11 +1,13 @@
 #include "actors/api/apply/fields_v1.hpp"
 
+#include "actors/api/apply/union_of.hpp"
 #include "config/api/json_text.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <optional>
+#include <vector>
 
 namespace troupe::apply {
 namespace {
@@ -86,6 +88,7 @@ private:
       return malformed("an object is expected");
     if (take('}'))
       return out;
+    std::vector<path_set::node> read;
     do {
       auto key = string();
       if (!key || !take(':'))
@@ -100,10 +103,22 @@ private:
       auto leaf = rest_.substr(0, 2) == "{}";
       bool self = false;
       OR_RETURN(auto below, object(&self, depth + 1));
-      out.add(std::move(at), self || leaf, std::move(below));
+      read.push_back({std::move(at), self || leaf, std::move(below)});
     } while (take(','));
     if (!take('}'))
       return malformed("an object does not end");
+    auto before = [](const auto& a, const auto& b) { return a.at < b.at; };
+    if (!std::is_sorted(read.begin(), read.end(), before))
+      std::sort(read.begin(), read.end(), before);
+    for (auto from = read.begin(); from != read.end();) {
+      auto to = std::upper_bound(from, read.end(), *from, before); // one step, in other spellings
+      auto self = std::any_of(from, to, [](const auto& n) { return n.member; });
+      std::vector<path_set> below;
+      for (auto at = from; at != to; ++at)
+        below.push_back(std::move(at->below));
+      out.add(std::move(from->at), self, union_of(std::move(below)));
+      from = to;
+    }
     return out;
   }
 

@@ -1,6 +1,7 @@
 #include "actors/api/apply/leave_shared.hpp"
 
 #include "actors/api/apply/typed.hpp"
+#include "actors/api/apply/union_of.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -31,11 +32,12 @@ bool leave_shared(managers& m, const writing& w, const nlohmann::json& config) {
   auto* mine = m.find({w.manager, operation::apply, {}, w.subresource});
   if (!mine || mine->api_version != w.api_version)
     return false;
-  path_set others;
+  std::vector<path_set> others;
   for (const auto& e : m.entries())
     if (&e != mine && e.api_version == w.api_version)
-      others.unite(e.fields.set());
-  auto kept = without_left(mine->fields.set(), fields_of(*w.of, config), others);
+      others.push_back(e.fields.set());
+  auto kept =
+    without_left(mine->fields.set(), fields_of(*w.of, config), union_of(std::move(others)));
   if (kept == mine->fields.set())
     return false;
   mine->fields = claim{std::move(kept)};

@@ -1,6 +1,7 @@
 #include "actors/api/apply/managers.hpp"
 
 #include "actors/api/apply/fields_v1.hpp"
+#include "actors/api/apply/union_of.hpp"
 #include "config/api/json_text.hpp"
 #include "config/api/peek.hpp"
 
@@ -209,38 +210,55 @@ void managers::drop_empty() {
 }
 
 void managers::cap() {
-  std::vector<identity> updaters;
-  for (const auto& e : entries_)
+  std::vector<entry*> updaters;
+  for (auto& e : entries_)
     if (e.how == operation::update)
-      updaters.push_back(e.who());
+      updaters.push_back(&e);
   if (updaters.size() <= most_updaters)
     return;
-  std::stable_sort(updaters.begin(), updaters.end(), [&](const identity& a, const identity& b) {
-    return std::make_tuple(find(a)->time, a) < std::make_tuple(find(b)->time, b);
+  std::stable_sort(updaters.begin(), updaters.end(), [](const entry* a, const entry* b) {
+    return std::tie(a->time, a->manager, a->api_version, a->subresource)
+           < std::tie(b->time, b->manager, b->api_version, b->subresource);
   });
-  std::map<std::string, identity> first_of; // of each version: the oldest
+  struct bucket {
+    entry* oldest = nullptr;
+    entry* into = nullptr;
+    std::vector<path_set> fields;
+  };
+  std::map<std::string, bucket> buckets; // by version
+  for (auto* e : updaters)
+    if (e->manager == ancient && e->subresource.empty())
+      buckets[e->api_version].into = e;
+  std::vector<bool> merged(entries_.size());
   auto left = updaters.size();
-  for (const auto& who : updaters) {
+  for (auto* e : updaters) {
     if (left <= most_updaters)
-      return;
-    auto [first, fresh] = first_of.emplace(who.api_version, who);
-    if (fresh)
+      break;
+    auto& b = buckets[e->api_version];
+    if (!b.oldest) {
+      b.oldest = e;
       continue;
-    identity bucket{std::string{ancient}, operation::update, who.api_version, {}};
-    if (!find(bucket)) {
-      auto* oldest = find(first->second);
-      oldest->manager = ancient;
-      oldest->subresource.clear();
     }
-    if (who == bucket)
+    if (!b.into) {
+      b.into = b.oldest;
+      b.into->manager = ancient;
+      b.into->subresource.clear();
+    }
+    if (e == b.into)
       continue;
-    auto* merged = find(who);
-    auto* into = find(bucket);
-    into->fields.unite(merged->fields.set());
-    into->time = merged->time;
-    entries_.erase(entries_.begin() + (merged - entries_.data()));
+    b.fields.push_back(e->fields.set());
+    b.into->time = e->time;
+    merged[static_cast<std::size_t>(e - entries_.data())] = true;
     --left;
   }
+  for (auto& [version, b] : buckets)
+    if (!b.fields.empty())
+      b.into->fields.unite(union_of(std::move(b.fields)));
+  std::vector<entry> kept;
+  for (std::size_t i = 0; i < entries_.size(); ++i)
+    if (!merged[i])
+      kept.push_back(std::move(entries_[i]));
+  entries_ = std::move(kept);
 }
 
 std::string to_text(const managers& m) { return write(m, true); }
@@ -262,8 +280,10 @@ result<managers> check_managers(std::string_view text) {
     CHECK_RETURN(check_entry(e));
   auto sent = read_managers(text);
   managers out;
+  std::map<identity, std::size_t> places;
   for (auto& e : sent.entries()) { // in our own form, each manager once
-    auto& known = out.at(e.who(), e.api_version);
+    auto [place, fresh] = places.emplace(e.who(), out.entries().size());
+    auto& known = fresh ? out.entries().emplace_back(e) : out.entries()[place->second];
     known.api_version = e.api_version;
     known.time = std::max(known.time, e.time);
     known.fields = claim{path_set{e.fields.set()}};

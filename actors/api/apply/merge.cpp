@@ -2,6 +2,7 @@
 #include "actors/api/apply/atoms.hpp"
 #include "actors/api/apply/typed.hpp"
 
+#include <algorithm>
 #include <map>
 #include <set>
 #include <vector>
@@ -12,13 +13,13 @@ namespace {
 json merged(const schema::type* of, const json& live, const json& config);
 
 json merged_fields(const schema::type* of, const json& live, const json& config) {
-  auto out = live;
-  for (const auto& [name, value] : config.items()) {
-    auto at = out.find(name);
-    if (at == out.end())
+  auto out = json::object();
+  for (const auto& [name, value] : live.items())
+    if (!config.contains(name))
       out[name] = value;
-    else
-      *at = merged(member_of(of, name).of, *at, value);
+  for (const auto& [name, value] : config.items()) {
+    auto at = live.find(name);
+    out[name] = at == live.end() ? value : merged(member_of(of, name).of, *at, value);
   }
   return out;
 }
@@ -54,9 +55,9 @@ public:
 private:
   /// Up to where the live entries come before the applied one: the next that both have, when it is
   /// still ahead.
-  std::size_t before_applied(std::size_t c, std::size_t l) const {
-    for (; c < config_.size(); ++c)
-      if (auto shared = first_live_.find(config_steps_[c]); shared != first_live_.end())
+  std::size_t before_applied(std::size_t c, std::size_t l) {
+    for (next_shared_ = std::max(next_shared_, c); next_shared_ < config_.size(); ++next_shared_)
+      if (auto shared = first_live_.find(config_steps_[next_shared_]); shared != first_live_.end())
         return shared->second >= l ? shared->second : live_.size();
     return live_.size();
   }
@@ -76,6 +77,7 @@ private:
   std::vector<step> config_steps_;
   std::map<step, std::size_t> first_live_;
   std::set<step> applied_;
+  std::size_t next_shared_ = 0; // in the config: where the last search ended
   json out_ = json::array();
 };
 

@@ -49,10 +49,13 @@ private:
   }
 
   void entries(const schema::type& list, json& tree, const path_set& last, const path_set& owned) {
-    for (auto at = tree.begin(); at != tree.end();) {
-      auto goes = visit(list.element, *at, entry_step(list, *at), false, last, owned);
-      at = goes ? tree.erase(at) : std::next(at);
-    }
+    if (!tree.is_array())
+      return;
+    auto kept = json::array();
+    for (auto& entry : tree)
+      if (!visit(list.element, entry, entry_step(list, entry), false, last, owned))
+        kept.push_back(std::move(entry));
+    tree = std::move(kept);
   }
 };
 
