@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 namespace troupe::admission {
 namespace {
@@ -85,9 +86,11 @@ void mount_token(admission& a, json& spec) {
   a.default_again |= needed;
 }
 
-bool names_secret(const json& list, const std::string& name) {
-  return std::any_of(list.begin(), list.end(),
-                     [&](const json& s) { return text_of(s, "name") == name; });
+std::set<std::string> secret_names(const json& account, const char* list) {
+  std::set<std::string> out;
+  for (const auto& s : member(account, list))
+    out.insert(text_of(s, "name"));
+  return out;
 }
 
 /// Whether the annotation says so, in whatever way Go's ParseBool takes as true.
@@ -101,12 +104,12 @@ bool enforces(const json& account) {
 result<void> check_variables(const admission& a, const json& spec, const char* list,
                              const char* called, const json& account) {
   auto owner = text_of(member(account, "metadata"), "name");
-  const auto& mountable = member(account, "secrets");
+  const auto mountable = secret_names(account, "secrets");
   for (const auto& c : member(spec, list))
     for (const auto& e : member(c, "env")) {
       const auto& ref = member(member(e, "valueFrom"), "secretKeyRef");
       auto secret = text_of(ref, "name");
-      if (ref.is_object() && !names_secret(mountable, secret))
+      if (ref.is_object() && !mountable.contains(secret))
         return forbid(a, std::string{called} + " " + text_of(c, "name") + " with envVar "
                            + text_of(e, "name") + " referencing secret.secretName=\"" + secret
                            + "\" is not allowed because service account " + owner
@@ -117,10 +120,11 @@ result<void> check_variables(const admission& a, const json& spec, const char* l
 
 result<void> check_secrets(const admission& a, const json& spec, const json& account) {
   auto owner = text_of(member(account, "metadata"), "name");
+  const auto mountable = secret_names(account, "secrets");
   for (const auto& v : member(spec, "volumes")) {
     const auto& source = member(v, "secret");
     auto secret = text_of(source, "secretName");
-    if (source.is_object() && !names_secret(member(account, "secrets"), secret))
+    if (source.is_object() && !mountable.contains(secret))
       return forbid(a, "volume with secret.secretName=\"" + secret
                          + "\" is not allowed because service account " + owner
                          + " does not reference that secret");
@@ -128,9 +132,9 @@ result<void> check_secrets(const admission& a, const json& spec, const json& acc
   CHECK_RETURN(check_variables(a, spec, "initContainers", "init container", account));
   CHECK_RETURN(check_variables(a, spec, "containers", "container", account));
   const auto& pulls = member(spec, "imagePullSecrets");
+  const auto pullable = secret_names(account, "imagePullSecrets");
   for (std::size_t i = 0; i < pulls.size(); ++i)
-    if (auto secret = text_of(pulls[i], "name");
-        !names_secret(member(account, "imagePullSecrets"), secret))
+    if (auto secret = text_of(pulls[i], "name"); !pullable.contains(secret))
       return forbid(a, "imagePullSecrets[" + std::to_string(i) + "].name=\"" + secret
                          + "\" is not allowed because service account " + owner
                          + " does not reference that imagePullSecret");

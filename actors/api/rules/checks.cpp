@@ -4,6 +4,7 @@
 #include "config/api/quantity.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace troupe::rules {
 namespace {
@@ -208,10 +209,11 @@ void check_metadata_update(const json& tree, const json& old, field_errors& out)
   const auto& was = member(old, "metadata");
   if (!was.contains("deletionTimestamp"))
     return;
-  const auto& before = member(was, "finalizers");
+  const auto& had = member(was, "finalizers");
+  const std::set<json> before(had.begin(), had.end());
   std::string added;
   for (const auto& f : member(meta, "finalizers"))
-    if (std::find(before.begin(), before.end(), f) == before.end())
+    if (!before.contains(f))
       added += (added.empty() ? "\"" : ", \"") + f.get<std::string>() + "\"";
   if (!added.empty())
     out.forbidden(field_path{"metadata.finalizers"},

@@ -69,7 +69,7 @@ void check_failure_policy(const json& spec, const field_path& at, field_errors& 
   const auto& rules = member(spec["podFailurePolicy"], "rules");
   auto here = at / "podFailurePolicy" / "rules";
   if (rules.size() > 20)
-    out.too_many(here, rules.size(), 20);
+    return out.too_many(here, rules.size(), 20);
   for (std::size_t i = 0; i < rules.size(); ++i) {
     if (text_of(rules[i], "action") == "FailIndex" && !spec.contains("backoffLimitPerIndex"))
       out.invalid(here[i] / "action", "FailIndex", "requires the backoffLimitPerIndex to be set");

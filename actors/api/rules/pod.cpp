@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 
 namespace troupe::rules {
@@ -203,14 +204,14 @@ void check_scheduling(const json& spec, const field_path& at, field_errors& out)
   const auto& spread = member(spec, "topologySpreadConstraints");
   for (std::size_t i = 0; i < spread.size(); ++i)
     check_spread(spread[i], (at / "topologySpreadConstraints")[i], out);
+  auto pair_of = [](const json& c) {
+    return "{" + text_of(c, "topologyKey") + ", " + text_of(c, "whenUnsatisfiable") + "}";
+  };
+  std::map<std::string, std::size_t> last_of;
+  for (std::size_t i = 0; i < spread.size(); ++i)
+    last_of[pair_of(spread[i])] = i;
   for (std::size_t i = 0; i < spread.size(); ++i) {
-    auto pair = "{" + text_of(spread[i], "topologyKey") + ", "
-                + text_of(spread[i], "whenUnsatisfiable") + "}";
-    auto same = [&](const json& other) {
-      return text_of(other, "topologyKey") == text_of(spread[i], "topologyKey")
-             && text_of(other, "whenUnsatisfiable") == text_of(spread[i], "whenUnsatisfiable");
-    };
-    if (std::any_of(spread.begin() + static_cast<std::ptrdiff_t>(i) + 1, spread.end(), same))
+    if (auto pair = pair_of(spread[i]); last_of[pair] != i)
       out.duplicate((at / "topologySpreadConstraints")[i] / "{topologyKey, whenUnsatisfiable}",
                     pair);
   }

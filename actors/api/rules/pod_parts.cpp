@@ -6,17 +6,28 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 namespace troupe::rules {
 namespace {
 
 const field_path status_path{"status"};
 
-const json* named(const json& list, const std::string& name) {
-  auto at = std::find_if(list.begin(), list.end(),
-                         [&](const json& one) { return text_of(one, "name") == name; });
-  return at == list.end() ? nullptr : &*at;
-}
+/// The entries of a list by their names; of two with one name, the first.
+class by_name {
+public:
+  explicit by_name(const json& list) {
+    for (const auto& one : list)
+      all_.emplace(text_of(one, "name"), &one);
+  }
+  const json* find(const std::string& name) const {
+    auto at = all_.find(name);
+    return at == all_.end() ? nullptr : at->second;
+  }
+
+private:
+  std::map<std::string, const json*> all_;
+};
 
 /// A pod that a node runs from a file: the API only shows it.
 bool is_mirror(const json& pod) {
@@ -34,15 +45,11 @@ bool may_start_over(const json& spec) {
   return false;
 }
 
-/// Whether a container that ended with this code may run again. Ephemeral ones never do; those with
-/// rules of their own for it are the node's business.
-bool runs_again(const json& spec, const json& status, std::string_view list, std::int64_t code) {
-  if (list == "ephemeralContainers")
-    return false;
-  if (may_start_over(spec))
-    return true;
+/// Whether a container that ended with this code may run again. Those with rules of their own for
+/// it are the node's business.
+bool runs_again(const json& spec, const json* of, std::int64_t code) {
   auto policy = text_of(spec, "restartPolicy");
-  if (const auto* of = named(member(spec, std::string{list}), text_of(status, "name"))) {
+  if (of) {
     if (!member(*of, "restartPolicyRules").empty() || !member(*of, "resizePolicy").empty())
       return true;
     if (auto own = text_of(*of, "restartPolicy"); !own.empty())
@@ -56,15 +63,20 @@ void check_ends(const json& tree, const json& old, field_errors& out) {
     {{"containers", "containerStatuses"},
      {"initContainers", "initContainerStatuses"},
      {"ephemeralContainers", "ephemeralContainerStatuses"}}};
+  const auto& spec = member(old, "spec");
+  auto starts_over = may_start_over(spec);
   for (auto [list, statuses] : lists) {
     const auto& before = member(member(old, "status"), statuses);
-    const auto& now = member(member(tree, "status"), statuses);
+    const by_name now{member(member(tree, "status"), statuses)};
+    const by_name containers{member(spec, list)};
     for (std::size_t i = 0; i < before.size(); ++i) {
       const auto& ended = member(member(before[i], "state"), "terminated");
-      const auto* after = named(now, text_of(before[i], "name"));
+      auto name = text_of(before[i], "name");
+      const auto* after = now.find(name);
       if (ended.is_null() || !after || !member(member(*after, "state"), "terminated").is_null())
         continue;
-      if (!runs_again(member(old, "spec"), before[i], list, ended.value("exitCode", 0)))
+      if (list == std::string_view{"ephemeralContainers"} // they never run again
+          || !(starts_over || runs_again(spec, containers.find(name), ended.value("exitCode", 0))))
         out.forbidden((status_path / statuses)[i] / "state",
                       "may not be transitioned to non-terminated state");
     }
@@ -86,10 +98,10 @@ void check_ephemeral(const json& tree, const json& old, field_errors& out) {
   if (is_mirror(old))
     return out.forbidden(field_path{}, "static pods do not support ephemeral containers");
   const auto at = spec_path / "ephemeralContainers";
-  const auto& now = member(member(tree, "spec"), "ephemeralContainers");
+  const by_name now{member(member(tree, "spec"), "ephemeralContainers")};
   for (const auto& before : member(member(old, "spec"), "ephemeralContainers")) {
     auto name = text_of(before, "name");
-    const auto* after = named(now, name);
+    const auto* after = now.find(name);
     if (!after)
       out.forbidden(at, "existing ephemeral containers \"" + name + "\" may not be removed");
     else if (*after != before)

@@ -3,6 +3,7 @@
 #include "actors/api/rules/pod_running.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace troupe::rules {
 namespace {
@@ -21,14 +22,15 @@ bool align_images(json& spec, const json& was, const char* list) {
 }
 
 bool only_adds(const json& now, const json& before) {
-  return std::all_of(before.begin(), before.end(), [&](const json& t) {
-    return std::any_of(now.begin(), now.end(), [&](json n) {
-      auto b = t;
-      n.erase("tolerationSeconds"); // may be shortened or lengthened
-      b.erase("tolerationSeconds");
-      return n == b;
-    });
-  });
+  auto timeless = [](json toleration) {
+    toleration.erase("tolerationSeconds"); // may be shortened or lengthened
+    return toleration.dump();
+  };
+  std::set<std::string> kept;
+  for (const auto& t : now)
+    kept.insert(timeless(t));
+  return std::all_of(before.begin(), before.end(),
+                     [&](const json& t) { return kept.contains(timeless(t)); });
 }
 
 void check_deadline(const json& spec, const json& was, field_errors& out) {
@@ -46,9 +48,10 @@ void check_deadline(const json& spec, const json& was, field_errors& out) {
 
 /// Gates may go, never come; while there are some, the rules of placing may be narrowed.
 void check_gates(json& spec, const json& was, field_errors& out) {
-  const auto before = member(was, "schedulingGates");
+  const auto& had = member(was, "schedulingGates");
+  const std::set<json> before(had.begin(), had.end());
   for (const auto& gate : member(spec, "schedulingGates"))
-    if (std::find(before.begin(), before.end(), gate) == before.end())
+    if (!before.contains(gate))
       out.forbidden(spec_path / "schedulingGates",
                     "only deletion is allowed, but found new scheduling gate '"
                       + text_of(gate, "name") + "'");

@@ -7,6 +7,7 @@
 #include <arpa/inet.h>
 #include <array>
 #include <charconv>
+#include <set>
 
 namespace troupe::rules {
 namespace {
@@ -362,9 +363,12 @@ std::vector<std::string> merge_owners(json& metadata) {
   auto owners = metadata.is_object() ? metadata.find("ownerReferences") : metadata.end();
   if (owners == metadata.end() || !owners->is_array())
     return twice;
+  if (owners->size() < 2)
+    return twice;
   auto kept = json::array();
+  std::set<json> seen;
   for (auto& owner : *owners)
-    if (std::find(kept.begin(), kept.end(), owner) == kept.end())
+    if (seen.insert(owner).second)
       kept.push_back(std::move(owner));
     else
       twice.push_back(text_of(owner, "uid"));
