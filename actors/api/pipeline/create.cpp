@@ -8,6 +8,7 @@
 #include "actors/api/pipeline/managed_fields.hpp"
 #include "actors/api/pipeline/odd.hpp"
 #include "actors/api/pipeline/signing_requests.hpp"
+#include "actors/api/pipeline/size.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "actors/api/rules/rules.hpp"
 
@@ -123,6 +124,7 @@ result<step> create_from(context& c, json tree, std::optional<apply::managers> o
   w.what.when.push_back({.what = store::predicate::test::absent, .key = key, .at = {}});
   w.what.then.push_back({.what = store::operation::kind::put, .key = key, .value = {}});
   CHECK_RETURN(require_namespace(c, w.what));
+  CHECK_RETURN(check_part_count(c, tree, nullptr));
   fill_in(c, tree);
   w.owners = owners ? apply::to_text(*owners) : record_change(c, sent, {}, nullptr, tree);
   CHECK_RETURN(mutate(c, admission::operation::create, tree, nullptr, w.what));
@@ -143,7 +145,7 @@ result<step> create_from(context& c, json tree, std::optional<apply::managers> o
                    .message = subject(c.of, name) + " already exists"};
   CHECK_RETURN(allocate(c, &tree, nullptr, w.what));
   CHECK_RETURN(validate_admission(c, admission::operation::create, &tree, nullptr, w.what));
-  w.what.then.front().value = stored_bytes(c, tree, w.owners);
+  OR_RETURN(w.what.then.front().value, bounded_bytes(c, tree, w.owners, nullptr));
   w.tree = std::move(tree);
   return finish(c, std::move(w));
 }

@@ -9,12 +9,14 @@
 #include "actors/api/pipeline/managed_fields.hpp"
 #include "actors/api/pipeline/odd.hpp"
 #include "actors/api/pipeline/signing_requests.hpp"
+#include "actors/api/pipeline/size.hpp"
 #include "actors/api/pipeline/spelling.hpp"
 #include "actors/api/pipeline/strategy.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "actors/api/rules/rules.hpp"
 
 #include <charconv>
+#include <map>
 
 namespace troupe::pipeline {
 namespace {
@@ -38,12 +40,14 @@ json all_but(const json& tree, std::string_view left_out) {
 void copy_resources(json& to, const json& from, const char* list) {
   if (!to.contains(list) || !from.contains(list))
     return;
+  std::map<std::string, const json*> by_name;
+  for (const auto& theirs : from[list])
+    by_name[theirs.value("name", "")] = &theirs;
   for (auto& mine : to[list])
-    for (const auto& theirs : from[list])
-      if (mine.value("name", "") == theirs.value("name", "")) {
-        copy_member(mine, theirs, "resources");
-        copy_member(mine, theirs, "resizePolicy");
-      }
+    if (auto theirs = by_name.find(mine.value("name", "")); theirs != by_name.end()) {
+      copy_member(mine, *theirs->second, "resources");
+      copy_member(mine, *theirs->second, "resizePolicy");
+    }
 }
 
 /// Keeps of the new tree only what its subresource may change.
@@ -179,6 +183,7 @@ result<step> replace_object(context& c, const found& old, replacement with) {
   w.what.when.push_back(store::unchanged(*old.record));
   w.what.then.push_back({.what = store::operation::kind::put, .key = key, .value = {}});
   confine(c, tree, old.tree);
+  CHECK_RETURN(check_part_count(c, tree, &old));
   keep_allocations(c, tree, old.tree);
   fill_in(c, tree);
   keep_spelling(c.of, tree, old.tree);
@@ -198,7 +203,7 @@ result<step> replace_object(context& c, const found& old, replacement with) {
   CHECK_RETURN(validate_admission(c, admission::operation::update, &tree, &old.tree, w.what));
   count_generation(c, tree, old.tree); // admission and allocation may have changed the spec back
   auto& own = w.what.then.front();
-  own.value = stored_bytes(c, tree, owners);
+  OR_RETURN(own.value, bounded_bytes(c, tree, owners, &old));
   if (own.value != old.record->value && only_times_differ(own.value, owners, old)) {
     own.value = std::string{old.record->value};
     owners = std::string{old.owners};
