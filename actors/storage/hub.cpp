@@ -15,6 +15,7 @@ constexpr duration revision_wait = 3s;    // for a revision that has not come he
 constexpr duration abandoned_after = 90s; // nobody asked
 constexpr duration history_deadline = 30s;
 constexpr std::size_t history_page = 1000;
+constexpr std::size_t most_history_bytes = 128U << 20U; // that one watch may be behind
 constexpr std::uint64_t few_changes = 10;       // between two bookmarks: a quiet time
 constexpr std::size_t quiet_window = 1U << 20U; // bytes; what is older is read from the history
 
@@ -26,6 +27,7 @@ using hub_interface = watch_hub_actor::extend_with<hub_feed_actor>::extend<proto
 struct subscription {
   follow what;
   std::deque<store::watch_batch_ptr> ready;
+  std::size_t history_bytes = 0; // read into `ready` before it began
   kernel::promise<changes> asked;
   instant asked_at{};
   instant answer_by{};
@@ -158,8 +160,15 @@ void read_history(pointer self, std::uint64_t id, kernel::promise<followed> to, 
         }
         auto batch = std::make_shared<store::watch_batch>();
         for (auto& c : r->changes)
-          if (!sub->what.exact || c->key() == sub->what.prefix)
+          if (!sub->what.exact || c->key() == sub->what.prefix) {
+            sub->history_bytes += store::size_of(*c);
             batch->changes.push_back(std::move(c));
+          }
+        if (sub->history_bytes > most_history_bytes) {
+          forget(self, id);
+          return to.answer(failure{.reason = reason::expired,
+                                   .message = "too much has changed since; list again"});
+        }
         if (!batch->changes.empty())
           sub->ready.push_back(std::move(batch));
         sub->what.after = r->upto;

@@ -84,7 +84,9 @@ result<history_changes> history::since(revision after, std::string_view prefix,
   history_changes out;
   out.upto = after;
   auto cursor = rows_->walk(mvcc::change_key(after + 1), mvcc::change_key(last_ + 1));
-  for (; cursor->valid() && out.changes.size() < limit; cursor->next()) {
+  constexpr std::size_t page_bytes = 16U << 20U; // large objects end a page before its limit
+  std::size_t bytes = 0;
+  for (; cursor->valid() && out.changes.size() < limit && bytes < page_bytes; cursor->next()) {
     auto at = mvcc::parse_change_key(cursor->key());
     auto row = at ? mvcc::parse_change(cursor->value()) : std::nullopt;
     if (!row)
@@ -96,6 +98,8 @@ result<history_changes> history::since(revision after, std::string_view prefix,
         return failure{.reason = reason::expired,
                        .message = "read changes after revision " + to_string(after) + ": "
                                   + plain.error().message};
+      for (const auto& side : {(*plain)->now, (*plain)->before})
+        bytes += side ? side->value.size() : 0;
       out.changes.push_back(std::move(*plain));
     }
     out.upto = *at;

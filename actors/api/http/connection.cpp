@@ -157,9 +157,10 @@ void connection::dispatch() {
   ++core_.requests;
   auto path = std::string_view{asked.target}.substr(0, asked.target.find('?'));
   const auto& always = core_.settings.always;
-  if (++core_.in_flight > core_.settings.max_in_flight
-      && std::none_of(always.begin(), always.end(),
-                      [path](const auto& prefix) { return path.starts_with(prefix); })) {
+  if ((++core_.in_flight > core_.settings.max_in_flight
+       && std::none_of(always.begin(), always.end(),
+                       [path](const auto& prefix) { return path.starts_with(prefix); }))
+      || !take_room(asked)) {
     --core_.in_flight;
     auto busy = plain_refusal(429);
     busy.fields.add("Retry-After", "1");
@@ -367,7 +368,35 @@ void connection::linger() {
   set_deadline(linger_deadline);
 }
 
+/// False: too many bytes of large bodies wait for their answers, of this client or of all.
+bool connection::take_room(const request& asked) {
+  constexpr std::size_t large = 64U << 10U;
+  constexpr std::size_t of_one = 24U << 20U;
+  constexpr std::size_t of_all = 64U << 20U;
+  if (asked.body.size() <= large)
+    return true;
+  client_ = std::hash<std::string>{}(std::string{asked.fields.get("Authorization")}
+                                     + (peer_.who ? peer_.who->name : std::string{}));
+  const std::lock_guard lock{core_.mutex};
+  std::size_t own = 0;
+  std::size_t all = 0;
+  for (auto [client, bytes] : core_.large_bodies) {
+    all += bytes;
+    own += client == client_ ? bytes : 0;
+  }
+  if (own >= of_one || all >= of_all)
+    return false;
+  room_ = asked.body.size();
+  core_.large_bodies[client_] += room_;
+  return true;
+}
+
 void connection::leave_flight() {
+  if (room_ > 0) {
+    const std::lock_guard lock{core_.mutex};
+    if ((core_.large_bodies[client_] -= std::exchange(room_, 0)) == 0)
+      core_.large_bodies.erase(client_);
+  }
   if (std::exchange(in_flight_, false))
     --core_.in_flight;
 }

@@ -8,6 +8,7 @@
 #include <atomic>
 #include <deque>
 #include <list>
+#include <map>
 #include <memory>
 #include <mutex>
 
@@ -21,6 +22,7 @@ struct core {
   handler answer;
   std::mutex mutex;
   std::optional<pki::tls_context> tls; // under the mutex
+  std::map<std::size_t, std::size_t> large_bodies; // likewise: bytes in flight, by client
   std::atomic<bool> stopping{false};
   std::atomic<std::uint64_t> connections{0};
   std::atomic<std::uint64_t> accepted{0};
@@ -82,6 +84,7 @@ private:
   void end_answer();
   void linger();
   void finish(bool in_order);
+  bool take_room(const request& asked);
   void leave_flight();
   void set_deadline(duration from_now) { deadline_ = steady::now() + from_now; }
 
@@ -90,6 +93,8 @@ private:
   peer peer_;
   std::list<std::shared_ptr<connection>>::iterator self_;
   request_parser parser_;
+  std::size_t client_ = 0; // in core::large_bodies
+  std::size_t room_ = 0;   // bytes that its request counts there
   body_source source_; // what follows in the answer under way
   std::shared_ptr<outbox> box_;
   inflow inflow_; // of a tunnel

@@ -4,6 +4,8 @@ namespace troupe::api_worker {
 
 namespace {
 
+constexpr std::size_t most_kept_bytes = 16U << 20U; // for readers that lag
+
 std::size_t bytes_held(const pipeline::seen_change& c) {
   auto of = [](const api::object_ptr& o) { return o && o->body ? o->body->size() : 0; };
   return of(c.now) + of(c.before);
@@ -39,7 +41,8 @@ void feed::trim(std::uint64_t least) {
   auto plenty = [this] {
     return kept_.size() > kept_for_newcomers || bytes_ > bytes_for_newcomers;
   };
-  while (kept_.size() > most_kept || (first_ < least && plenty())) {
+  while (kept_.size() > most_kept || (bytes_ > most_kept_bytes && kept_.size() > 1)
+         || (first_ < least && plenty())) {
     bytes_ -= bytes_held(*kept_.front());
     start_ = kept_.front()->at;
     kept_.pop_front();

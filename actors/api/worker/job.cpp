@@ -9,6 +9,7 @@
 #include "actors/api/worker/state.hpp"
 #include "actors/kernel/trace/remark.hpp"
 
+#include <algorithm>
 #include <memory>
 
 namespace troupe::api_worker {
@@ -276,6 +277,24 @@ at_once perform(pointer self, const job_ptr& j, order::call_out o) {
   return std::nullopt;
 }
 
+/// The request begins again, with a new view, when its user's pause is over.
+at_once sit_out(pointer self, const job_ptr& j, duration pause) {
+  const auto& r = j->core.request();
+  if (self->now() + pause >= j->deadline) {
+    settle(j, api::status_of(pipeline::out_of_time(), r));
+  } else if (!r.fence && std::ranges::count(r.from.groups, "system:masters") == 0
+             && !self->state.paced.hold(r.from.name)) {
+    settle(j, api::status_of({.reason = reason::too_many_requests,
+                              .message = "too many expensive requests at once; send fewer",
+                              .retry_after_seconds = 1},
+                             r));
+  } else {
+    step_aside(self, j);
+    return perform(self, j, order::wait{pause});
+  }
+  return std::nullopt;
+}
+
 at_once perform(pointer self, const job_ptr& j, order::prepare) {
   auto& s = self->state;
   const auto& r = j->core.request();
@@ -289,6 +308,8 @@ at_once perform(pointer self, const job_ptr& j, order::prepare) {
   }
   if (r.verb == api::verb::document)
     return event::prepared{pipeline::finished{document(s.with, r, view)}};
+  if (auto pause = s.paced.pause_of(r.from.name, self->now()); pause > duration{})
+    return sit_out(self, j, pause);
   auto kinds = s.with.kinds->of(view, r.group, r.version, r.resource);
   auto run = j->first.value_or(first_run{self->now(), s.random});
   pipeline::environment env{.catalog = std::move(kinds.catalog),
@@ -304,7 +325,9 @@ at_once perform(pointer self, const job_ptr& j, order::prepare) {
                             .issuer = issuer_of(s.with),
                             .keys_newest = j->core.has_newest_keys(),
                             .calls = &j->calls};
+  auto began = self->monotonic();
   auto step = pipeline::prepare(r, view, env);
+  s.paced.spent(r.from.name, self->monotonic() - began, self->now());
   if (j->calls.waits() && !j->first) {
     j->first = run;
     s.random = random_source{s.seeds()}; // the numbers that would follow are this request's

@@ -5,6 +5,7 @@
 #include "actors/api/fairness/dispatcher.hpp"
 #include "actors/api/worker/feed.hpp"
 #include "actors/api/worker/job.hpp"
+#include "actors/api/worker/pace.hpp"
 #include "actors/api/worker/worker.hpp"
 
 #include <deque>
@@ -28,6 +29,7 @@ struct stream {
   std::string next_initial; // the key to go on with
   kernel::promise<client::events> asked; // open while the client waits
   bool ended = false;                    // nothing follows `ready`
+  bool over_link = false;                // its client is in another process
   revision bookmarked{};
   instant last_asked{};
   instant last_bookmark{};
@@ -66,6 +68,7 @@ struct api_state {
   std::map<std::uint64_t, stream_ptr> streams;
   std::multimap<std::string, feed_ptr> feeds; // by their keys' prefix
   fairness::dispatcher fair;
+  pace paced;
   std::map<std::uint64_t, std::function<void(bool)>> waiting; // for a place, by ticket
   std::uint64_t last_waiting = 0;
   bool pumping = false; // a message to run the next one is under way

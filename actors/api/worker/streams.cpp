@@ -2,6 +2,9 @@
 
 #include "actors/api/worker/outside.hpp"
 #include "actors/api/worker/state.hpp"
+#include "actors/kernel/links/links.hpp"
+
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 
@@ -10,6 +13,9 @@ namespace {
 
 constexpr std::size_t seen_changes = 1024; // kept for other feeds of the same change
 constexpr std::size_t most_seen_bytes = 1U << 20U;
+// An answer must fit into one frame of a link, which has 4 MiB: else its client asks for ever.
+constexpr std::size_t most_batch_bytes = 2U << 20U; // of objects; one alone may have more
+constexpr std::size_t largest_over_link = (4U << 20U) - (64U << 10U);
 
 failure no_such_stream() {
   return {.reason = reason::gone,
@@ -49,6 +55,20 @@ void refill(stream& st) {
       st.initial = nullptr;
 }
 
+std::size_t body_bytes(const api::event& e) { return e.of && e.of->body ? e.of->body->size() : 0; }
+
+/// An object that an earlier release stored may be too large for a link. It is told as deleted, by
+/// its name alone, so that the client hears of all others.
+api::event as_deleted(const api::object& o) {
+  auto name = std::make_shared<api::object>();
+  name->meta.version = o.meta.version;
+  name->body = share(api::encode(
+    {{"apiVersion", o.api_version},
+     {"kind", o.kind},
+     {"metadata", {{"name", o.meta.name}, {"namespace", o.meta.ns}, {"uid", o.meta.uid}}}}));
+  return {.what = api::event::kind::deleted, .of = std::move(name), .why = {}};
+}
+
 /// Gives a waiting client what is ready; with `heartbeat` also nothing.
 void serve(stream& st, bool heartbeat) {
   if (!st.asked.open() || (st.ready.empty() && !st.ended && !heartbeat))
@@ -56,8 +76,14 @@ void serve(stream& st, bool heartbeat) {
   client::events out;
   auto count = std::min(st.ready.size(), max_batch);
   out.list.reserve(count);
-  for (std::size_t i = 0; i < count; ++i) {
-    out.list.push_back(std::move(st.ready.front()));
+  for (std::size_t bytes = 0; out.list.size() < count;) {
+    auto& e = st.ready.front();
+    if (st.over_link && body_bytes(e) > largest_over_link)
+      e = as_deleted(*e.of);
+    bytes += body_bytes(e);
+    if (bytes > most_batch_bytes && !out.list.empty())
+      break;
+    out.list.push_back(std::move(e));
     st.ready.pop_front();
   }
   out.ended = st.ended && st.ready.empty();
@@ -289,6 +315,7 @@ void pull_stream(pointer self, std::uint64_t id, kernel::promise<client::events>
   auto st = found->second;
   st->asked.answer(client::events{}); // an earlier question of the same client: it gave up on it
   st->asked = std::move(to);
+  st->over_link = kernel::current_peer(*self).has_value();
   st->last_asked = self->now();
   refill(*st);
   go_on(self, st);

@@ -113,3 +113,16 @@ TEST_CASE("feed: of large objects few are kept for newcomers, and all for who ha
   CHECK(all.serves({.after = revision{8}}));
   CHECK_FALSE(all.serves({.after = revision{7}}));
 }
+
+TEST_CASE("feed: large objects are not kept for a reader that lags") {
+  auto large = std::make_shared<api::object>();
+  large->body = share(std::string(3U << 20U, 'x'));
+  feed all{revision{0}};
+  auto lags = all.begin({});
+  for (std::uint64_t at = 1; at <= 10; ++at) {
+    all.add(std::make_shared<const pipeline::seen_change>(
+      pipeline::seen_change{.at = revision{at}, .key = "a", .now = large, .before = {}}));
+    all.trim(lags.next);
+    CHECK(all.has(lags) == (at <= 5));
+  }
+}
