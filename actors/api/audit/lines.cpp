@@ -28,6 +28,25 @@ std::string name_at(const fs::path& path, instant now) {
     .string();
 }
 
+/// Whether name_at() makes such a name: `audit-webhook.log` is somebody else's.
+bool is_put_aside(const fs::path& path, const std::string& name) {
+  auto sample = fs::path{name_at(path, instant{})}.filename().string();
+  auto time = path.stem().string().size();
+  auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+  if (name.size() != sample.size() || !name.ends_with(path.extension().string()))
+    return false;
+  for (std::size_t i = 0; i < name.size(); ++i)
+    if (name[i] != sample[i] && (i < time || !is_digit(name[i]) || !is_digit(sample[i])))
+      return false;
+  return true;
+}
+
+/// Not a pipe or a device, nor /dev/stdout, whatever that leads to.
+bool can_be_put_aside(const std::string& path) {
+  std::error_code none;
+  return fs::is_regular_file(path, none) && !path.starts_with("/dev/std");
+}
+
 /// A name that no file has: a rename onto one of the same millisecond would lose its events.
 std::string put_aside(const fs::path& path) {
   instant at = std::chrono::system_clock::now();
@@ -59,6 +78,8 @@ result<void> lines::reopen() {
     return system_failure("open the log " + with_.path, errno);
   auto size = fs::file_size(with_.path, none);
   size_ = none ? 0 : size;
+  if (!can_be_put_aside(with_.path))
+    with_.max_bytes = 0;
   return {};
 }
 
@@ -134,12 +155,10 @@ void lines::rotate() {
 /// Put-aside files that are too many or too old go.
 void lines::tidy() const {
   fs::path own{with_.path};
-  auto start = own.stem().string() + "-";
   std::vector<fs::path> all;
   std::error_code none;
   for (const auto& e : fs::directory_iterator{own.parent_path(), none})
-    if (auto name = e.path().filename().string();
-        name.starts_with(start) && e.path().extension() == own.extension())
+    if (is_put_aside(own, e.path().filename().string()))
       all.push_back(e.path());
   std::sort(all.rbegin(), all.rend());
   for (std::size_t i = 0; i < all.size(); ++i) {

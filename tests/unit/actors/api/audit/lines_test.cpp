@@ -63,6 +63,23 @@ TEST_CASE("audit log: a full file is put aside, and only so many stay") {
     CHECK(fs::file_size(f) == 91);
 }
 
+TEST_CASE("audit log: other files with a similar name stay") {
+  own_directory d;
+  const std::vector<std::string> others{"audit-0.log", "audit-webhook.log", "audit-2020-01-02.log",
+                                        "audit-2020-01-02T03-04-05.old.log"};
+  for (const auto& name : others)
+    std::ofstream{d.path / name} << "mine";
+  for (int round = 0; round < 4; ++round) {
+    auto log =
+      lines::open({.path = (d.path / "audit.log").string(), .max_bytes = 100, .max_backups = 1});
+    REQUIRE(log);
+    (*log)->say(std::string(90, 'x'));
+  }
+  for (const auto& name : others)
+    CHECK_MESSAGE(fs::exists(d.path / name), name);
+  CHECK(d.files().size() == others.size() + 2);
+}
+
 TEST_CASE("audit log: files that are put aside in one millisecond all stay") {
   own_directory d;
   for (int round = 0; round < 100; ++round) {
