@@ -5,12 +5,14 @@
 #include "config/pki/ownership.hpp"
 
 #include <algorithm>
+#include <openssl/evp.h>
 #include <string>
 #include <vector>
 
 namespace troupe::pki {
 namespace {
 
+constexpr int least_security_bits = 112; // RSA 2048
 constexpr std::string_view other_pki_dir = "name another directory with --set pkiDir=DIR";
 
 failure unusable(const std::filesystem::path& file, const std::string& why) {
@@ -89,6 +91,10 @@ result<authority> load_authority(const std::filesystem::path& dir, std::string_v
   if (!out)
     return unusable(file, out.error().message + "; it must be a CA's certificate, and "
                             + std::string{name} + ".key its key, in PEM without a passphrase");
+  if (!out->cert().signed_by(out->cert()))
+    return unusable(file, "it is an intermediate CA, and only a self-signed one is supported");
+  if (EVP_PKEY_get_security_bits(out->secret().native()) < least_security_bits)
+    return unusable(file, "its key is too short for TLS; take RSA of 2048 bits or more, or ECDSA");
   return out;
 }
 

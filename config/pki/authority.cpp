@@ -96,8 +96,12 @@ result<void> copy_names(X509* to, X509_REQ* from) {
 result<certificate> finish(x509_ptr made, const X509* issuer, const key& secret) {
   if (X509_set_issuer_name(made.get(), X509_get_subject_name(issuer)) != 1)
     return openssl_failure("naming the issuer of a certificate");
-  CHECK_RETURN(add_extension(made.get(), issuer, NID_authority_key_identifier, "keyid"));
-  if (X509_sign(made.get(), secret.native(), EVP_sha256()) == 0)
+  if (X509_get_ext_by_NID(issuer, NID_subject_key_identifier, -1) >= 0)
+    CHECK_RETURN(add_extension(made.get(), issuer, NID_authority_key_identifier, "keyid"));
+  // Ed25519 has its digest built in.
+  const auto* digest =
+    EVP_PKEY_get_base_id(secret.native()) == EVP_PKEY_ED25519 ? nullptr : EVP_sha256();
+  if (X509_sign(made.get(), secret.native(), digest) == 0)
     return openssl_failure("signing a certificate");
   return certificate::adopt(made.release());
 }

@@ -1,12 +1,13 @@
 #include "config/pki/jwt.hpp"
 
+#include "config/pki/algorithm.hpp"
+#include "config/pki/certificate.hpp"
 #include "config/pki/openssl.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <openssl/core_names.h>
-#include <openssl/pem.h>
 
 namespace troupe::pki {
 namespace {
@@ -19,8 +20,11 @@ failure refused() {
   return {.reason = reason::unauthorized, .message = "the token is malformed or nobody's"};
 }
 
-bool is_rsa(const key& k) { return EVP_PKEY_get_base_id(k.native()) == EVP_PKEY_RSA; }
-std::string_view algorithm(const key& k) { return is_rsa(k) ? "RS256" : "ES256"; }
+/// Empty for a key that neither signs nor verifies.
+std::string_view algorithm(const key& k) {
+  const auto* by = algorithm_of(k);
+  return by == nullptr ? std::string_view{} : by->name;
+}
 
 int digit(char c) {
   if (c >= 'A' && c <= 'Z')
@@ -44,13 +48,13 @@ std::string number_of(const key& k, const char* parameter) {
 
 json as_jwk(const key& k) {
   json out{{"use", "sig"}, {"kid", k.id()}, {"alg", algorithm(k)}};
-  if (is_rsa(k)) {
+  if (algorithm(k) == "RS256") {
     out["kty"] = "RSA";
     out["n"] = number_of(k, OSSL_PKEY_PARAM_RSA_N);
     out["e"] = number_of(k, OSSL_PKEY_PARAM_RSA_E);
   } else if (auto at = k.coordinates()) {
     out["kty"] = "EC";
-    out["crv"] = "P-256";
+    out["crv"] = algorithm_of(k)->curve;
     out["x"] = base64url(at->first);
     out["y"] = base64url(at->second);
   }
@@ -128,7 +132,7 @@ result<std::string> from_base64url(std::string_view text) {
 }
 
 result<std::string> sign_jwt(const key& by, std::string_view claims) {
-  json header{{"alg", "ES256"}, {"kid", by.id()}};
+  json header{{"alg", algorithm(by)}, {"kid", by.id()}};
   auto signed_part = base64url(header.dump()) + "." + base64url(claims);
   OR_RETURN(auto signature, by.sign(signed_part));
   return signed_part + "." + base64url(signature);
@@ -190,10 +194,16 @@ std::string key_set(const std::vector<key>& keys) {
 
 std::vector<key> read_public_keys(std::string_view pem) {
   std::vector<key> out;
-  auto in = reading(pem);
-  while (auto* read = PEM_read_bio_PUBKEY(in.get(), nullptr, nullptr, nullptr))
-    out.push_back(key::adopt(read, false));
-  ERR_clear_error();
+  constexpr std::string_view begins = "-----BEGIN ";
+  for (auto at = pem.find(begins); at != std::string_view::npos;) {
+    auto next = pem.find(begins, at + 1);
+    auto block = pem.substr(at, next - at);
+    auto cert = certificate::from_pem(block);
+    auto found = cert ? result<key>{cert->public_key()} : key::from_pem(block);
+    if (found && algorithm_of(*found) != nullptr)
+      out.push_back(std::move(*found));
+    at = next;
+  }
   return out;
 }
 

@@ -1,5 +1,6 @@
 #include "config/pki/key.hpp"
 
+#include "config/pki/algorithm.hpp"
 #include "config/pki/openssl.hpp"
 
 #include <array>
@@ -14,7 +15,7 @@
 namespace troupe::pki {
 namespace {
 
-constexpr std::size_t coordinate_size = 32; // of P-256
+constexpr std::size_t p256_size = 32; // bytes of a coordinate
 
 std::string sha256(std::string_view bytes) {
   std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
@@ -29,28 +30,29 @@ const unsigned char* bytes_of(std::string_view text) {
   return reinterpret_cast<const unsigned char*>(text.data());
 }
 
-std::string fixed_size(const BIGNUM* number) {
-  std::string out(coordinate_size, '\0');
-  BN_bn2binpad(number, reinterpret_cast<unsigned char*>(out.data()), coordinate_size);
+std::string fixed_size(const BIGNUM* number, std::size_t size) {
+  std::string out(size, '\0');
+  BN_bn2binpad(number, reinterpret_cast<unsigned char*>(out.data()), static_cast<int>(size));
   return out;
 }
 
 /// ASN.1 (as OpenSSL signs) to r and s side by side (as JOSE wants them).
-result<std::string> to_jose(std::string_view der) {
+result<std::string> to_jose(std::string_view der, std::size_t half) {
   const auto* at = bytes_of(der);
   std::unique_ptr<ECDSA_SIG, freed_by<ECDSA_SIG_free>> parsed{
     d2i_ECDSA_SIG(nullptr, &at, static_cast<long>(der.size()))};
   if (!parsed)
     return openssl_failure("reading a signature");
-  return fixed_size(ECDSA_SIG_get0_r(parsed.get())) + fixed_size(ECDSA_SIG_get0_s(parsed.get()));
+  return fixed_size(ECDSA_SIG_get0_r(parsed.get()), half)
+         + fixed_size(ECDSA_SIG_get0_s(parsed.get()), half);
 }
 
-std::string from_jose(std::string_view raw) {
-  if (raw.size() != 2 * coordinate_size)
+std::string from_jose(std::string_view raw, std::size_t half) {
+  if (raw.size() != 2 * half)
     return {};
   std::unique_ptr<ECDSA_SIG, freed_by<ECDSA_SIG_free>> made{ECDSA_SIG_new()};
-  auto* r = BN_bin2bn(bytes_of(raw), coordinate_size, nullptr);
-  auto* s = BN_bin2bn(bytes_of(raw) + coordinate_size, coordinate_size, nullptr);
+  auto* r = BN_bin2bn(bytes_of(raw), static_cast<int>(half), nullptr);
+  auto* s = BN_bin2bn(bytes_of(raw) + half, static_cast<int>(half), nullptr);
   if (!made || ECDSA_SIG_set0(made.get(), r, s) != 1) {
     BN_free(r);
     BN_free(s);
@@ -109,7 +111,7 @@ result<key> key::from_pem(std::string_view pem) {
 }
 
 result<key> key::from_coordinates(std::string_view x, std::string_view y) {
-  if (x.size() != coordinate_size || y.size() != coordinate_size)
+  if (x.size() != p256_size || y.size() != p256_size)
     return failure{.reason = reason::bad_request,
                    .message = "a P-256 key has two halves of 32 bytes"};
   auto point = std::string{'\x04'} + std::string{x} + std::string{y};
@@ -138,10 +140,12 @@ result<key> key::from_rsa(std::string_view modulus, std::string_view exponent) {
 std::string key::private_pem() const {
   invariant(has_private_, "the private half of a public key was asked for");
   auto out = writing();
-  invariant(
-    PEM_write_bio_PrivateKey_traditional(out.get(), native(), nullptr, nullptr, 0, nullptr, nullptr)
-      == 1,
-    "a key must be writable as PEM");
+  auto kind = EVP_PKEY_get_base_id(native());
+  auto* write = kind == EVP_PKEY_RSA || kind == EVP_PKEY_EC
+                  ? PEM_write_bio_PrivateKey_traditional
+                  : PEM_write_bio_PrivateKey; // the others have no form of their own
+  invariant(write(out.get(), native(), nullptr, nullptr, 0, nullptr, nullptr) == 1,
+            "a key must be writable as PEM");
   return written(out.get());
 }
 
@@ -176,26 +180,27 @@ std::string key::id() const {
 result<std::pair<std::string, std::string>> key::coordinates() const {
   BIGNUM* x = nullptr;
   BIGNUM* y = nullptr;
-  auto good = EVP_PKEY_get_bn_param(native(), OSSL_PKEY_PARAM_EC_PUB_X, &x) == 1
-              && EVP_PKEY_get_bn_param(native(), OSSL_PKEY_PARAM_EC_PUB_Y, &y) == 1
-              && BN_num_bytes(x) <= static_cast<int>(coordinate_size)
-              && BN_num_bytes(y) <= static_cast<int>(coordinate_size);
+  const auto* by = algorithm_of(*this);
+  auto good = by != nullptr && EVP_PKEY_get_bn_param(native(), OSSL_PKEY_PARAM_EC_PUB_X, &x) == 1
+              && EVP_PKEY_get_bn_param(native(), OSSL_PKEY_PARAM_EC_PUB_Y, &y) == 1;
   std::pair<std::string, std::string> out;
   if (good)
-    out = {fixed_size(x), fixed_size(y)};
+    out = {fixed_size(x, by->coordinate_size), fixed_size(y, by->coordinate_size)};
   BN_free(x);
   BN_free(y);
   if (!good)
-    return openssl_failure("reading the coordinates of a key that is not P-256");
+    return openssl_failure("reading the coordinates of a key that is on no known curve");
   return out;
 }
 
 result<std::string> key::sign(std::string_view data) const {
   md_ctx_ptr context{EVP_MD_CTX_new()};
-  if (!has_private_ || EVP_PKEY_get_base_id(native()) != EVP_PKEY_EC)
-    return failure{.message = "signing needs a private P-256 key"};
+  const auto* by = algorithm_of(*this);
+  if (!has_private_ || by == nullptr)
+    return failure{.message = "signing needs a private key: RSA, P-256, P-384 or P-521"};
   std::size_t size = 0;
-  if (EVP_DigestSignInit(context.get(), nullptr, EVP_sha256(), nullptr, native()) != 1
+  const auto* digest = EVP_get_digestbyname(by->digest);
+  if (EVP_DigestSignInit(context.get(), nullptr, digest, nullptr, native()) != 1
       || EVP_DigestSign(context.get(), nullptr, &size, bytes_of(data), data.size()) != 1)
     return openssl_failure("signing");
   std::string der(size, '\0');
@@ -204,19 +209,25 @@ result<std::string> key::sign(std::string_view data) const {
       != 1)
     return openssl_failure("signing");
   der.resize(size);
-  return to_jose(der);
+  if (by->curve.empty())
+    return der;
+  return to_jose(der, by->coordinate_size);
 }
 
 bool key::verify(std::string_view data, std::string_view signature) const {
+  const auto* by = algorithm_of(*this);
+  if (by == nullptr)
+    return false;
   std::string der;
-  if (EVP_PKEY_get_base_id(native()) == EVP_PKEY_EC) {
-    der = from_jose(signature);
+  if (!by->curve.empty()) {
+    der = from_jose(signature, by->coordinate_size);
     if (der.empty())
       return false;
     signature = der;
   }
   md_ctx_ptr context{EVP_MD_CTX_new()};
-  auto good = EVP_DigestVerifyInit(context.get(), nullptr, EVP_sha256(), nullptr, native()) == 1
+  const auto* digest = EVP_get_digestbyname(by->digest);
+  auto good = EVP_DigestVerifyInit(context.get(), nullptr, digest, nullptr, native()) == 1
               && EVP_DigestVerify(context.get(), bytes_of(signature), signature.size(),
                                   bytes_of(data), data.size())
                    == 1;

@@ -2,8 +2,11 @@
 
 #include "actors/api/worker/follow.hpp"
 #include "actors/api/worker/state.hpp"
+#include "config/pki/algorithm.hpp"
 
 #include <nlohmann/json.hpp>
+
+#include <set>
 
 namespace troupe::api_worker {
 namespace {
@@ -73,11 +76,15 @@ std::optional<api::response> identity_document(const authn::token_authority_ptr&
     return document(pki::key_set(tokens->verifies), "application/jwk-set+json");
   if (path != "/.well-known/openid-configuration")
     return std::nullopt;
+  std::set<std::string> algorithms;
+  for (const auto& one : tokens->verifies)
+    if (const auto* by = pki::algorithm_of(one))
+      algorithms.emplace(by->name);
   nlohmann::json about{{"issuer", tokens->issuer},
                        {"jwks_uri", tokens->key_set_address},
                        {"response_types_supported", {"id_token"}},
                        {"subject_types_supported", {"public"}},
-                       {"id_token_signing_alg_values_supported", {"ES256"}}};
+                       {"id_token_signing_alg_values_supported", algorithms}};
   return document(about.dump(), "application/json");
 }
 
