@@ -1,1 +1,2 @@
-troupe_module(config_kubeconfig SOURCES kubeconfig.cpp USES config_base config_pki LINKS yaml-cpp)
+troupe_module(config_kubeconfig SOURCES kubeconfig.cpp webhook.cpp USES config_base config_codec config_pki
+  LINKS yaml-cpp)

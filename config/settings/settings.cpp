@@ -1,8 +1,11 @@
 #include "config/settings/settings.hpp"
 
 #include "config/base/encoding.hpp"
+#include "config/codec/strict.hpp"
 #include "config/settings/table.hpp"
 #include "config/settings/values.hpp"
+
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cctype>
@@ -126,6 +129,14 @@ written from_yaml(const YAML::Node& node) {
   return out;
 }
 
+/// No setting has lists or mappings within its list or mapping.
+bool is_nested(const YAML::Node& node) {
+  return std::any_of(node.begin(), node.end(), [&](const auto& item) {
+    const YAML::Node inner = node.IsMap() ? item.second : YAML::Node{item};
+    return inner.IsMap() || inner.IsSequence();
+  });
+}
+
 template <class T>
 void assign_map(T& what, const YAML::Node& from, const std::string& prefix, collector& into) {
   for (const auto& entry : from) {
@@ -133,6 +144,9 @@ void assign_map(T& what, const YAML::Node& from, const std::string& prefix, coll
     if (std::is_same_v<T, up> && prefix.empty() && (key == "master" || key == "node")
         && entry.second.IsMap())
       assign_map(what, entry.second, key + ".", into);
+    else if (is_nested(entry.second))
+      into.add(failure{.reason = reason::invalid,
+                       .message = key + ": its entries must be plain values; put them in quotes"});
     else
       into.add(assign(what, key, from_yaml(entry.second)));
   }
@@ -167,14 +181,16 @@ result<void> expect_utf8(std::string_view text, const std::string& where) {
 template <class T>
 result<void> merge_yaml(T& what, const std::string& text, const std::string& where) {
   CHECK_RETURN(expect_utf8(text, where));
+  if (auto whole = codec::read_strictly(text, "any"); !whole)
+    return failure{.reason = reason::invalid, .message = where + ": " + whole.error().message};
   try {
-    auto root = YAML::Load(text);
-    if (root.IsNull())
-      return {};
-    if (!root.IsMap())
-      return failure{.reason = reason::invalid, .message = where + ": expected KEY: VALUE lines"};
     collector all;
-    assign_map(what, root, "", all);
+    // Read again for the values as they are written: 1.10 and 0644 are no numbers here.
+    for (const auto& root : YAML::LoadAll(text)) {
+      if (!root.IsNull() && !root.IsMap())
+        return failure{.reason = reason::invalid, .message = where + ": expected KEY: VALUE lines"};
+      assign_map(what, root, "", all);
+    }
     return std::move(all).outcome(where);
   } catch (const YAML::Exception& why) {
     return failure{.reason = reason::invalid, .message = where + ": " + why.what()};

@@ -1,7 +1,8 @@
 #include "store/seal/configuration.hpp"
 
 #include "config/codec/base64.hpp"
-#include "config/codec/yaml.hpp"
+#include "config/codec/strict.hpp"
+#include "store/seal/resources.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -12,28 +13,22 @@ using nlohmann::json;
 
 constexpr auto kind = "EncryptionConfiguration";
 constexpr auto version = "apiserver.config.k8s.io/v1";
+constexpr std::string_view encryption_form = R"(
+apiVersion: text
+kind: text
+metadata: any
+resources:
+- resources: [text]
+  providers:
+  - aesgcm: {keys: [{name: text, secret: text}]}
+    identity: {}
+    aescbc: any # these three are refused by name
+    secretbox: any
+    kms: any
+)";
 
 failure invalid(const std::string& why) {
   return {.reason = reason::invalid, .message = "read encryptionProviderConfig: " + why};
-}
-
-/// The prefix of a resource's keys (actors/api/pipeline/keys.hpp): "secrets", "deployments.apps",
-/// "*.apps", "*." of the core, "*.*".
-result<std::string> prefix_of(const std::string& resource) {
-  auto dot = resource.find('.');
-  auto plural = resource.substr(0, dot);
-  auto group = dot == std::string::npos ? std::string{} : resource.substr(dot + 1);
-  if (plural.empty() || resource.find('/') != std::string::npos)
-    return invalid("'" + resource + "' is no resource; write it like secrets or deployments.apps");
-  if (plural == "*" && dot == std::string::npos)
-    return invalid("'*' is no resource; write *. for the core group or *.* for all");
-  if (plural == "*" && group == "*")
-    return std::string{"/registry/"};
-  if (group.find('*') != std::string::npos
-      || (plural != "*" && plural.find('*') != std::string::npos))
-    return invalid("'" + resource + "': only a whole group (*.apps) or all (*.*) can be meant");
-  auto out = "/registry/" + (group.empty() ? std::string{"core"} : group) + "/";
-  return plural == "*" ? out : out + plural + "/";
 }
 
 const json& list_at(const json& tree, const char* key) {
@@ -78,29 +73,51 @@ result<void> add_provider(rule& to, const json& provider, bool first) {
   return {};
 }
 
-result<rule> read_rule(const json& tree) {
+/// Fails when a wildcard of an earlier rule leaves in the clear what `prefix` is to encrypt.
+result<void> check_reached(const std::vector<rule>& earlier, const std::string& prefix,
+                           const std::string& resource) {
+  for (const auto& one : earlier)
+    for (const auto& wider : one.prefixes) {
+      if (!prefix.starts_with(wider))
+        continue;
+      if (!one.writes_plain || prefix == wider)
+        return {};
+      return invalid("'" + resource
+                     + "' would not be encrypted: the first rule that matches counts, and a "
+                       "wildcard before it has identity first; move the wildcard's rule down");
+    }
+  return {};
+}
+
+result<rule> read_rule(const json& tree, const std::vector<rule>& earlier) {
   rule out;
-  for (const auto& each : list_at(tree, "resources")) {
-    OR_RETURN(auto prefix, prefix_of(each.is_string() ? each.get<std::string>() : std::string{}));
-    out.prefixes.push_back(std::move(prefix));
-  }
+  const auto& resources = list_at(tree, "resources");
   const auto& providers = list_at(tree, "providers");
-  if (out.prefixes.empty() || providers.empty())
+  if (resources.empty() || providers.empty())
     return invalid("each of its rules needs resources and providers");
   for (std::size_t i = 0; i < providers.size(); ++i)
     CHECK_RETURN(add_provider(out, providers[i], i == 0));
+  for (const auto& each : resources) {
+    auto resource = each.get<std::string>();
+    auto prefix = prefix_of_resource(resource);
+    if (!prefix)
+      return invalid(prefix.error().message);
+    if (!out.writes_plain)
+      CHECK_RETURN(check_reached(earlier, *prefix, resource));
+    out.prefixes.push_back(std::move(*prefix));
+  }
   return out;
 }
 
 } // namespace
 
 result<keyring_ptr> read_configuration(std::string_view yaml) {
-  OR_RETURN(auto tree, codec::read_yaml(yaml));
+  OR_RETURN(auto tree, codec::read_strictly(yaml, encryption_form));
   if (text_at(tree, "kind") != kind || text_at(tree, "apiVersion") != version)
     return invalid(std::string{"it must be an "} + kind + " of " + version);
   std::vector<rule> rules;
   for (const auto& each : list_at(tree, "resources")) {
-    OR_RETURN(auto one, read_rule(each));
+    OR_RETURN(auto one, read_rule(each, rules));
     rules.push_back(std::move(one));
   }
   if (rules.empty())

@@ -16,7 +16,7 @@
 
 namespace troupe::seal {
 
-/// Fails with invalid: malformed, another kind, a provider that is not known.
+/// Fails with invalid: malformed, another kind, a field, provider or resource that is not known.
 result<keyring_ptr> read_configuration(std::string_view yaml);
 
 } // namespace troupe::seal

@@ -1,7 +1,7 @@
 #include "actors/api/audit/policy.hpp"
 
 #include "actors/api/rules/checks.hpp"
-#include "config/codec/yaml.hpp"
+#include "config/codec/strict.hpp"
 
 #include <algorithm>
 #include <array>
@@ -17,6 +17,23 @@ using texts = std::vector<std::string>;
 constexpr std::array<std::string_view, 4> levels{"None", "Metadata", "Request", "RequestResponse"};
 constexpr std::array<std::string_view, 4> stages{"RequestReceived", "ResponseStarted",
                                                  "ResponseComplete", "Panic"};
+constexpr std::string_view policy_form = R"(
+apiVersion: text
+kind: text
+metadata: any
+omitStages: [text]
+omitManagedFields: boolean
+rules:
+- level: text
+  users: [text]
+  userGroups: [text]
+  verbs: [text]
+  resources: [{group: text, resources: [text], resourceNames: [text]}]
+  namespaces: [text]
+  nonResourceURLs: [text]
+  omitStages: [text]
+  omitManagedFields: boolean
+)";
 
 failure wrong(const std::string& where, const std::string& why) {
   return {.reason = reason::invalid, .message = "read the audit policy: " + where + ": " + why};
@@ -25,8 +42,7 @@ failure wrong(const std::string& where, const std::string& why) {
 texts list(const json& of, const char* key) {
   texts out;
   for (const auto& t : member(of, key))
-    if (t.is_string())
-      out.push_back(t.get<std::string>());
+    out.push_back(t.get<std::string>());
   return out;
 }
 
@@ -39,6 +55,32 @@ result<std::uint8_t> stages_of(const json& of, const std::string& where) {
     out |= static_cast<std::uint8_t>(1U << (at - stages.begin()));
   }
   return out;
+}
+
+result<void> check_lower_case(const texts& names, const std::string& where) {
+  for (const auto& name : names)
+    if (std::ranges::any_of(name, [](char c) { return (c >= 'A' && c <= 'Z') || c == ','; }))
+      return wrong(where, "\"" + name + "\" matches nothing; write each name apart, in lower case");
+  return {};
+}
+
+/// Fails on a part of a rule that no request can match.
+result<void> check_matchable(const rule& r, const std::string& where) {
+  CHECK_RETURN(check_lower_case(r.verbs, where + ".verbs"));
+  CHECK_RETURN(check_lower_case(r.namespaces, where + ".namespaces"));
+  for (const auto& x : r.resources) {
+    CHECK_RETURN(check_lower_case(x.resources, where + ".resources"));
+    CHECK_RETURN(check_lower_case({x.group}, where + ".resources"));
+    if (x.group.find('/') != std::string::npos)
+      return wrong(where + ".resources", "write the group \"" + x.group + "\" without a version");
+    if (x.resources.empty() && !x.names.empty())
+      return wrong(where + ".resources", "resourceNames needs resources beside it");
+  }
+  for (const auto& url : r.urls)
+    if (url != "*" && (!url.starts_with('/') || url.find('*') < url.size() - 1))
+      return wrong(where + ".nonResourceURLs",
+                   "\"" + url + "\" must begin with /, and may have * only at its end");
+  return {};
 }
 
 result<rule> read_rule(const json& r, const std::string& where) {
@@ -58,6 +100,7 @@ result<rule> read_rule(const json& r, const std::string& where) {
   if (!out.urls.empty() && (!out.resources.empty() || !out.namespaces.empty()))
     return wrong(where + ".nonResourceURLs",
                  "rules cannot apply to both regular resources and non-resource URLs");
+  CHECK_RETURN(check_matchable(out, where));
   OR_RETURN(out.omit, stages_of(r, where));
   out.omit_managed_fields = member(r, "omitManagedFields") == json(true);
   return out;
@@ -76,7 +119,7 @@ bool names(const std::string& pattern, const authz::attributes& a) {
 }
 
 bool matches(const resource_rule& r, const authz::attributes& a) {
-  if (r.group != a.group)
+  if (r.group != a.group && r.group != "*")
     return false;
   if (r.resources.empty())
     return true;
@@ -135,7 +178,7 @@ std::string_view name_of(level l) { return levels[static_cast<std::size_t>(l)]; 
 std::string_view name_of(stage s) { return stages[static_cast<std::size_t>(s)]; }
 
 result<policy> policy::read(std::string_view text) {
-  OR_RETURN(auto tree, codec::read_yaml(text));
+  OR_RETURN(auto tree, codec::read_strictly(text, policy_form));
   if (text_of(tree, "kind") != "Policy"
       || !text_of(tree, "apiVersion").starts_with("audit.k8s.io/"))
     return wrong("the file", "it must be a Policy of audit.k8s.io/v1");

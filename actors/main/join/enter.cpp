@@ -185,7 +185,13 @@ result<void> check_store(const settings::master& with) {
 
 template <class T> result<T> own_settings(const enter_options& o) {
   OR_RETURN(auto was, pki::read_file(config_file(o.data_dir)));
-  return load<T>(o, was);
+  auto out = load<T>(o, was);
+  if (out)
+    return out;
+  auto why = std::move(out).error();
+  if (constexpr std::string_view given = "the given settings"; why.message.starts_with(given))
+    why.message.replace(0, given.size(), config_file(o.data_dir));
+  return why;
 }
 template result<settings::master> own_settings(const enter_options& o);
 template result<settings::node> own_settings(const enter_options& o);

@@ -4,8 +4,10 @@
 #include "actors/api/http/client.hpp"
 #include "actors/main/master/https_get.hpp"
 #include "config/base/encoding.hpp"
-#include "config/kubeconfig/kubeconfig.hpp"
+#include "config/kubeconfig/webhook.hpp"
 #include "config/pki/files.hpp"
+
+#include <iostream>
 
 namespace troupe::program {
 namespace {
@@ -27,7 +29,13 @@ using poster = decltype(front::webhook_settings::post);
 
 /// POST to the server of a kubeconfig, as its user.
 result<poster> poster_of(const std::string& file) {
-  OR_RETURN(auto access, kubeconfig::load(file));
+  OR_RETURN(auto hook, kubeconfig::load_webhook(file));
+  for (const auto& field : hook.ignored)
+    std::cerr << "troupe: " << file << ": " << field
+              << " has no effect; the webhook is called directly, with `token` or a client "
+                 "certificate"
+              << std::endl;
+  const auto& access = hook.by;
   OR_RETURN(auto at, kubeconfig::parse_server(access.server));
   std::optional<pki::tls_context> tls;
   if (at.tls) {

@@ -55,6 +55,36 @@ TEST_CASE("encryption configuration: identity first writes plainly and still rea
   CHECK(*plain->open("/registry/core/secrets/x/y", sealed) == "v");
 }
 
+TEST_CASE("encryption configuration: a name that can match nothing is refused") {
+  auto of = [](const std::string& name) {
+    return refusal(head + ("resources:\n" + rule_text("'" + name + "'", keys_text("a", long_key))));
+  };
+  for (std::string name : {"Secrets", "secrets.V1", "secrets,configmaps", " secrets", "sekrets",
+                           "*.app", "secret*", "secrets.*", "events.events.k8s.io", "", "."})
+    CHECK_MESSAGE(of(name).find("is no resource") != std::string::npos, name);
+  CHECK(of("secret").ends_with("write secrets"));
+  CHECK(of("secrets.v1").ends_with("write secrets"));
+  CHECK(of("cm").ends_with("write configmaps"));
+  CHECK(of("deployments").ends_with("write deployments.apps"));
+  CHECK(of("deployments.v1.apps").ends_with("write deployments.apps"));
+  CHECK(of("ingress.networking.k8s.io").ends_with("write ingresses.networking.k8s.io"));
+  auto keys = read(rule_text("secrets.core, events, widgets.example.com, '*.example.org'",
+                             keys_text("a", long_key)));
+  for (const char* key : {"/registry/core/secrets/a/b", "/registry/core/events/a/b",
+                          "/registry/example.com/widgets/b", "/registry/example.org/things/b"})
+    CHECK_MESSAGE(seals(keys, key), key);
+}
+
+TEST_CASE("encryption configuration: a wildcard must not hide a rule that encrypts") {
+  auto sealing = rule_text("secrets", keys_text("a", long_key));
+  for (const char* wildcard : {"'*.*'", "'*.'"}) {
+    auto plain = rule_text(wildcard, "{identity: {}}");
+    CHECK(refusal(head + ("resources:\n" + plain + sealing)).find("would not be encrypted")
+          != std::string::npos);
+    CHECK(seals(read(sealing + plain), "/registry/core/secrets/a/b"));
+  }
+}
+
 TEST_CASE("encryption configuration: what is wrong is said in one line") {
   CHECK(refusal("kind: Pod").find("it must be an EncryptionConfiguration") != std::string::npos);
   CHECK(refusal(head).find("it has no resources") != std::string::npos);
