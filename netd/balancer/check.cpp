@@ -139,7 +139,10 @@ void check::shake_hands() {
 
 void check::ask() {
   phase_ = phase::asking;
-  auto asked = "GET " + with_.check_path + " HTTP/1.1\r\nHost: " + where_.address + "\r\n\r\n";
+  const auto& host = where_.address;
+  auto asked = "GET " + with_.check_path + " HTTP/1.1\r\nHost: "
+               + (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":"
+               + std::to_string(where_.port) + "\r\n\r\n";
   if (session_.write(asked).bytes != asked.size()) { // an idle connection takes a hundred bytes
     lost();
     return;

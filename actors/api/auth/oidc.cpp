@@ -97,13 +97,11 @@ result<oidc_user> check(const oidc_issuer& by, std::string_view token, const oid
       || std::find(by.algorithms.begin(), by.algorithms.end(), head->algorithm)
            == by.algorithms.end())
     return refused("malformed jwt, or signed by an algorithm that is not allowed");
-  auto known = std::any_of(keys.begin(), keys.end(), [&](const pki::named_key& k) {
-    return k.algorithm == head->algorithm && (head->key_id.empty() || k.id == head->key_id);
-  });
-  if (!known)
+  // An issuer may give a new key the name of the old one, or no name.
+  auto text = pki::verify_jwt(token, keys, by.algorithms);
+  if (!text)
     return failure{.reason = reason::unavailable, .message = "oidc: the token's key is not known"};
-  OR_RETURN(auto text, pki::verify_jwt(token, keys, by.algorithms));
-  auto claims = json::parse(text, nullptr, false);
+  auto claims = json::parse(*text, nullptr, false);
   if (!claims.is_object())
     return refused("malformed jwt");
   OR_RETURN(auto until, check_claims(by, claims, now));

@@ -10,10 +10,14 @@
 namespace troupe::api_worker {
 namespace {
 
+constexpr duration refresh_every = 1min; // so long a withdrawn key goes on working
+constexpr duration trusted_for = 24h;    // keys that the issuer has not confirmed since are dropped
+
 struct issuer_state {
   issuer_state() = default;
   std::shared_ptr<const issuer_dependencies> with;
   std::optional<instant> began; // the last fetch
+  instant confirmed{};          // the last fetch that worked
   bool under_way = false;
   std::vector<kernel::promise<keys_fetched>> waiting;
 };
@@ -22,11 +26,15 @@ using pointer = kernel::self_ptr<issuer_actor, issuer_state>;
 void finish(pointer self, const result<authn::oidc_keys>& keys) {
   auto& s = self->state;
   s.under_way = false;
-  if (keys)
+  if (keys) {
+    s.confirmed = self->now();
     s.with->board->set(std::make_shared<const authn::oidc_keys>(*keys));
-  else
+  } else {
     std::cerr << "fetch the keys of " << s.with->issuer << ": " << keys.error().message
               << std::endl;
+    if (self->now() >= s.confirmed + trusted_for)
+      s.with->board->set(nullptr);
+  }
   for (auto& p : std::exchange(s.waiting, {}))
     p.answer(keys_fetched{});
 }
@@ -43,9 +51,9 @@ void get(pointer self, const std::string& url,
 /// Where the keys are: jwks_uri of the issuer's own description.
 result<std::string> keys_at(const std::string& issuer, const std::string& body) {
   auto about = nlohmann::json::parse(body, nullptr, false);
-  if (!about.is_object() || about.value("issuer", "") != issuer)
+  if (!about.is_object() || about["issuer"] != issuer)
     return failure{.message = "its description is of another issuer"};
-  auto url = about.value("jwks_uri", "");
+  auto url = about["jwks_uri"].is_string() ? about["jwks_uri"].get<std::string>() : std::string{};
   if (!url.starts_with("https://"))
     return failure{.message = "its description names no https jwks_uri"};
   return url;
@@ -70,6 +78,19 @@ void fetch(pointer self) {
       });
 }
 
+/// Whether a fetch may begin now.
+bool may_fetch(pointer self) {
+  const auto& s = self->state;
+  return !s.under_way && (!s.began || self->now() >= *s.began + between_fetches);
+}
+
+/// No token tells that its key was withdrawn, so keys that are in use are fetched again and again.
+void refresh(pointer self) {
+  if (self->state.with->board->get() && may_fetch(self))
+    fetch(self);
+  self->after(refresh_every, heard{[self] { refresh(self); }});
+}
+
 } // namespace
 
 issuer_actor spawn_issuer(const kernel::place& at, issuer_dependencies with) {
@@ -77,10 +98,12 @@ issuer_actor spawn_issuer(const kernel::place& at, issuer_dependencies with) {
     at,
     [](pointer self, issuer_dependencies d) -> issuer_actor::behavior_type {
       self->state.with = std::make_shared<const issuer_dependencies>(std::move(d));
+      self->state.confirmed = self->now();
+      refresh(self);
       return {
         [self](const fetch_keys&) -> kernel::reply<keys_fetched> {
           auto& s = self->state;
-          if (!s.under_way && s.began && self->now() < *s.began + between_fetches)
+          if (!s.under_way && !may_fetch(self))
             return keys_fetched{}; // what is on the board must do
           auto to = self->promise<keys_fetched>();
           s.waiting.push_back(to);

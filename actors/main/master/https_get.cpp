@@ -47,7 +47,7 @@ public:
       return then(where.error());
     http::request what{.method = "GET",
                        .target = where->target,
-                       .fields = {{"Host", where->at.host}, {"Accept", "application/json"}},
+                       .fields = {{"Accept", "application/json"}},
                        .body = {},
                        .from = {}};
     client(where->at).send(

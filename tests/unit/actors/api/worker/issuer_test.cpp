@@ -76,6 +76,28 @@ TEST_CASE("issuer: what cannot be fetched leaves the keys that are known") {
   CHECK(i.asked.size() == 4);
 }
 
+TEST_CASE("issuer: a withdrawn key goes within a minute, though nobody shows an unknown one") {
+  issuer i;
+  i.fetch();
+  i.pages["https://keys.example/all"] = R"({"keys":[]})";
+  i.actors.advance(61s);
+  CHECK(i.known() == 0);
+}
+
+TEST_CASE("issuer: keys that it has not confirmed for a day are dropped, and come back with it") {
+  issuer i;
+  i.fetch();
+  auto pages = std::exchange(i.pages, {});
+  i.actors.advance(23h);
+  CHECK(i.known() == 1);
+  i.actors.advance(1h + 2min);
+  CHECK(i.known() == 0);
+  i.pages = pages;
+  i.actors.advance(between_fetches);
+  i.fetch();
+  CHECK(i.known() == 1);
+}
+
 TEST_CASE("issuer: a review of a token by an unknown key has the keys fetched first") {
   issuer i;
   support::api_world world;
