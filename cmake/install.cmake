@@ -14,6 +14,7 @@ install(CODE "execute_process(COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR
 install(FILES ${PROJECT_BINARY_DIR}/packaging/troupe.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES packaging/troupe.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions
   RENAME troupe)
-install(FILES packaging/master.env packaging/node.env DESTINATION ${CMAKE_INSTALL_FULL_SYSCONFDIR}/troupe)
+install(FILES packaging/master.env packaging/node.env DESTINATION ${CMAKE_INSTALL_FULL_SYSCONFDIR}/troupe
+  PERMISSIONS OWNER_READ OWNER_WRITE) # they hold join tokens
 install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} FILES_MATCHING PATTERN "*.md"
   PATTERN "adr" EXCLUDE)

@@ -6,6 +6,7 @@
 
 #include <CLI/CLI.hpp>
 #include <absl/synchronization/mutex.h>
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <iostream>
@@ -51,6 +52,18 @@ int exit_code_of(const result<int>& done) {
   return done.error().reason == reason::bad_request ? 2 : 1;
 }
 
+/// Overwrites a join token among the arguments, which every user of the machine can read.
+void hide_token(int argc, char** argv) {
+  for (int i = 1; i < argc; ++i) {
+    std::string_view word{argv[i]};
+    auto from = std::string_view{argv[i - 1]} == "--token" ? 0 : word.size();
+    for (std::string_view key : {"--token=", "token=", "--set=token="})
+      if (word.starts_with(key))
+        from = key.size();
+    std::fill(argv[i] + from, argv[i] + word.size(), 'x');
+  }
+}
+
 int run(int argc, char** argv) {
   if (argc > 0 && std::filesystem::path{argv[0]}.filename() == "kube-apiserver")
     return exit_code_of(run_as_kube_apiserver({argv + 1, argv + argc}));
@@ -66,6 +79,7 @@ int run(int argc, char** argv) {
   } catch (const CLI::ParseError& e) {
     return app.exit(e) == 0 ? 0 : 2;
   }
+  hide_token(argc, argv);
   common.data_dir = std::filesystem::absolute(common.data_dir).lexically_normal();
   return exit_code_of(chosen(common));
 }

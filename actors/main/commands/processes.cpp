@@ -6,6 +6,7 @@
 #include "actors/main/process/enter.hpp"
 #include "actors/main/process/version.hpp"
 #include "actors/main/program.hpp"
+#include "config/base/encoding.hpp"
 #include "config/pki/files.hpp"
 #include "config/settings/settings.hpp"
 #include "netd/balancer/balancer.hpp"
@@ -14,6 +15,7 @@
 #include "runtime/preflight/survey.hpp"
 
 #include <array>
+#include <cstdlib>
 #include <iostream>
 
 namespace troupe::program {
@@ -24,6 +26,7 @@ struct member_options {
   bool new_cluster = false; // of a master: found one
   std::string join;         // HOST or HOST:PORT of a master's API; empty: it has joined before
   std::string token;
+  std::string token_file; // holds the token instead
   std::string ca_hash;
 };
 
@@ -33,6 +36,8 @@ constexpr std::array kubelet_flags{std::pair{"--pod-manifest-path", "staticPodPa
                                    std::pair{"--manifest-url", "staticPodURL"},
                                    std::pair{"--http-check-frequency", "httpCheckFrequency"},
                                    std::pair{"--fail-swap-on", "failSwapOn"}};
+
+constexpr auto token_variable = "TROUPE_TOKEN"; // of a node it is also the setting `token`
 
 struct balancer_options {
   std::string listen; // HOST:PORT
@@ -61,6 +66,18 @@ join::enter_options enter_options_of(const common_options& common, const member_
           .address = o.join,
           .token = o.token,
           .ca_hash = o.ca_hash};
+}
+
+/// Of a machine that has not joined yet: the token of --token, else of --token-file.
+result<std::string> given_token(const member_options& o) {
+  if (!o.token.empty() || o.token_file.empty())
+    return o.token;
+  OR_RETURN(auto bytes, pki::read_secret_file(o.token_file));
+  return read_text(o.token_file, bytes, [](std::string text) -> result<std::string> {
+    std::erase_if(text, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
+    CHECK_RETURN(join::parse_token(text));
+    return text;
+  });
 }
 
 /// Of a node that has not joined yet: what the command line leaves out may be in the settings.
@@ -111,6 +128,8 @@ result<int> begin(const settings::master& with) {
   return run_master(with);
 }
 result<int> begin(const settings::node& with) {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing else runs yet
+  unsetenv(token_variable); // containerd and its children would inherit it
   warn_of(with);
   if (auto swap = check_swap(with); !swap) // its settings say true whether anybody asked or not
     std::cerr << "troupe: " << swap.error().message << std::endl;
@@ -137,7 +156,10 @@ result<int> start_master(const common_options& common, const member_options& o) 
   }
   if (o.join.empty())
     return not_a_member(common, "found a cluster with --new-cluster, or join one with --join "
-                                "ADDRESS --token T --ca-hash H");
+                                "ADDRESS --token-file FILE --ca-hash H");
+  OR_RETURN(enters.token, given_token(o));
+  if (enters.token.empty())
+    enters.token = settings::environment()[token_variable];
   OR_RETURN(auto with, join::join_as_master(enters));
   std::cout << with.data_dir << "/kubeconfig" << std::endl;
   return begin(with);
@@ -153,9 +175,11 @@ result<int> start_node(const common_options& common, const member_options& o) {
     OR_RETURN(auto with, join::own_settings<settings::node>(enters));
     return begin(with);
   }
+  OR_RETURN(enters.token, given_token(o));
   OR_RETURN(enters, with_settings(std::move(enters)));
   if (enters.address.empty())
-    return not_a_member(common, "join a cluster with --join ADDRESS --token T --ca-hash H");
+    return not_a_member(common, "join a cluster with --join ADDRESS --token-file FILE "
+                                "--ca-hash H");
   CHECK_RETURN(check_swap_if_asked(enters));
   OR_RETURN(auto with, join::join_as_node(enters));
   return begin(with);
@@ -179,7 +203,8 @@ result<int> start_balancer(const balancer_options& o) {
 std::shared_ptr<member_options> take_joining(options& line) {
   auto o = std::make_shared<member_options>();
   line.add("--join", o->join, "HOST[:PORT] of any master's API");
-  line.add("--token", o->token, "as `troupe token create` prints it");
+  line.add("--token", o->token, "as `troupe token create` prints it; or in TROUPE_TOKEN");
+  line.add("--token-file", o->token_file, "holds the token, which `ps` then never shows");
   line.add("--ca-hash", o->ca_hash, "sha256:... of the cluster's CA");
   return o;
 }

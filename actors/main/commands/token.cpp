@@ -16,7 +16,9 @@ namespace {
 struct token_options {
   bool master = false;
   std::string ttl = "24h"; // "0": for ever
+  std::string name;        // of the one master that may join; empty: any
   bool join_command = false;
+  bool join_env = false;
 };
 
 constexpr duration deadline = 10s;
@@ -71,16 +73,29 @@ result<int> create_token(const common_options& common, const token_options& o) {
                      as.error().message + "; tokens are made where a master's --data-dir is"};
   auto role = o.master ? join::role::master : join::role::node;
   auto t = join::make_token();
-  if (auto made = create(*as, join::secret_of(t, role, expires)); !made)
+  auto secret = join::secret_of(t, role, expires);
+  if (!o.name.empty())
+    join::reserve_for(secret, o.name);
+  if (auto made = create(*as, secret); !made)
     return failure{.reason = made.error().reason,
                    .message = "create the token at " + as->server + ": " + made.error().message};
-  if (!o.join_command) {
+  if (o.master && !expires)
+    std::cerr << "troupe: this token never expires, and whoever has it can get the CA's key; "
+                 "revoke it with `kubectl -n kube-system delete secret "
+              << t.secret_name() << "`" << std::endl;
+  if (!o.join_command && !o.join_env) {
     std::cout << t.text() << std::endl;
     return 0;
   }
   OR_RETURN(auto ca, pki::certificate::from_pem(as->ca_pem));
-  std::cout << "troupe " << join::text_of(role) << " --join " << address_of(*as) << " --token "
-            << t.text() << " --ca-hash " << ca.public_key().public_hash() << std::endl;
+  auto rest =
+    " --ca-hash " + ca.public_key().public_hash() + (o.name.empty() ? "" : " --set name=" + o.name);
+  if (o.join_env)
+    std::cout << "TROUPE_TOKEN=" << t.text() << "\nARGS=\"--join " << address_of(*as) << rest
+              << "\"" << std::endl;
+  else
+    std::cout << "troupe " << join::text_of(role) << " --join " << address_of(*as) << " --token "
+              << t.text() << rest << std::endl;
   return 0;
 }
 
@@ -91,6 +106,9 @@ command token_create_command(options& line) {
   line.add("--master", o->master, "a master may: it is handed the CA's key");
   line.add("--ttl", o->ttl, "how long it is good, as 30m or 24h; 0: for ever (24h)");
   line.add("--print-join-command", o->join_command, "the whole command, with the CA's hash");
+  line.add("--print-join-env", o->join_env,
+           "the same as lines for /etc/troupe/*.env, which keep the token off the command line");
+  line.add("--name", o->name, "only the master of this name may join with it").needs("--master");
   return [o](const common_options& common) { return create_token(common, *o); };
 }
 

@@ -7,6 +7,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <iostream>
+
 namespace troupe::join {
 namespace {
 
@@ -55,8 +57,12 @@ void hand_over(pointer self, const visit& v) {
              .secrets = {}};
   // Named among the masters it would think that it founds the cluster.
   std::erase_if(out.masters, [&](const auto& m) { return storage::name_of(m) == v.asks.name; });
-  if (master)
+  if (master) {
     out.secrets = to_files(*with.secrets);
+    std::cerr << "the master " << v.asks.name << " at " << v.asks.address
+              << " joins with the token " << v.shown.id << " and gets the cluster's keys"
+              << std::endl;
+  }
   --self->state.inside;
   v.to.answer({.code = 200,
                .fields = {{"Content-Type", "application/json"}, {"Cache-Control", "no-store"}},
@@ -101,6 +107,8 @@ void check_visit(pointer self, const visit_ptr& v, const result<client::called>&
   if (!secret.is_object())
     secret = nlohmann::json::object();
   if (auto good = check(v->shown, secret, v->asks.role, self->now()); !good)
+    return dismiss(self, *v, good.error());
+  if (auto good = check_reservation(secret, v->asks.name); !good)
     return dismiss(self, *v, good.error());
   if (auto good = check_name(v->asks, self->state.with.known()); !good)
     return dismiss(self, *v, good.error());

@@ -117,8 +117,8 @@ result<void> check_options(const enter_options& o) {
   };
   if (o.token.empty() || o.ca_hash.empty())
     return wrong("join " + o.address
-                 + ": --join needs --token and --ca-hash, as `troupe token "
-                   "create --print-join-command` prints them");
+                 + ": --join needs --token (or --token-file, or TROUPE_TOKEN) and --ca-hash, as "
+                   "`troupe token create --print-join-command` prints them");
   if (auto t = parse_token(o.token); !t)
     return wrong(t.error().message);
   if (!is_ca_hash(o.ca_hash))

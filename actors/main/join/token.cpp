@@ -16,6 +16,7 @@ using nlohmann::json;
 
 constexpr std::size_t id_size = 6;
 constexpr std::size_t secret_size = 16;
+constexpr auto reserved_key = "troupe-machine-name"; // of the Secret's data
 constexpr std::string_view letters = "abcdefghijklmnopqrstuvwxyz0123456789";
 constexpr std::string_view masters_group = "system:bootstrappers:troupe:masters";
 constexpr std::string_view nodes_group = "system:bootstrappers:troupe:nodes";
@@ -76,6 +77,19 @@ result<void> check(const token& shown, const json& secret, role wanted, instant 
                    .message =
                      "the token is for nodes: make one with `troupe token create --master`"};
   return {};
+}
+
+void reserve_for(json& secret, const std::string& name) {
+  secret["data"][reserved_key] = codec::to_base64(name);
+}
+
+result<void> check_reservation(const json& secret, const std::string& name) {
+  auto data = secret.value("data", json::object());
+  if (!data.contains(reserved_key) || data[reserved_key] == codec::to_base64(name))
+    return {};
+  return failure{.reason = reason::forbidden,
+                 .message = "the token is for another machine than " + name
+                            + ": make one with `troupe token create --master --name " + name + "`"};
 }
 
 } // namespace troupe::join

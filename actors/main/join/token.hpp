@@ -42,4 +42,10 @@ nlohmann::json secret_of(const token& t, role permits, std::optional<instant> ex
 /// Fails with unauthorized, or forbidden. Takes the same time for every wrong secret.
 result<void> check(const token& shown, const nlohmann::json& secret, role wanted, instant now);
 
+/// Lets the token of this Secret admit only the machine `name`. The door refuses the name of a
+/// member, so the token admits nobody while that machine is one.
+void reserve_for(nlohmann::json& secret, const std::string& name);
+/// Fails with forbidden when the token is reserved for another machine than `name`.
+result<void> check_reservation(const nlohmann::json& secret, const std::string& name);
+
 } // namespace troupe::join
