@@ -2,6 +2,7 @@
 #include "actors/main/program.hpp"
 
 #include "actors/main/commands/kube_apiserver.hpp"
+#include "actors/main/process/output.hpp"
 #include "runtime/host/memory.hpp"
 
 #include <CLI/CLI.hpp>
@@ -11,6 +12,7 @@
 #include <filesystem>
 #include <iostream>
 #include <map>
+#include <sstream>
 #include <sys/stat.h>
 
 namespace troupe::program {
@@ -77,7 +79,11 @@ int run(int argc, char** argv) {
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& e) {
-    return app.exit(e) == 0 ? 0 : 2;
+    std::stringstream usage; // its lines are the program's own
+    auto code = app.exit(e, std::cout, usage);
+    for (std::string line; std::getline(usage, line);)
+      std::cerr << line << std::endl;
+    return code == 0 ? 0 : 2;
   }
   hide_token(argc, argv);
   common.data_dir = std::filesystem::absolute(common.data_dir).lexically_normal();
@@ -89,6 +95,7 @@ int run(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   umask(077); // keys, the store, the logs
+  troupe::program::guard_output();
   troupe::runtime::bound_thread_caches();
   // Debian's Abseil would keep a graph of all locks that gRPC takes, as for debugging.
   absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);

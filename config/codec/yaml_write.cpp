@@ -1,5 +1,6 @@
 // A tree as YAML, in the style of kubectl's output.
 #include "config/codec/yaml.hpp"
+#include "config/base/printable.hpp"
 #include "config/codec/yaml_scalar.hpp"
 
 #include <nlohmann/json.hpp>
@@ -14,14 +15,11 @@ namespace {
 
 constexpr std::size_t longest_key = 1000; // 1024 characters are an implicit key at the most
 
-/// What YAML takes for something else outside of quotes: controls, other line ends, a byte order
-/// mark.
+/// What YAML takes for something else outside of quotes (controls, other line ends, a byte order
+/// mark), and what a terminal is shown escaped, which only double quotes allow.
 bool has_control(std::string_view text) {
-  for (auto mark : {"\u0085", "\u2028", "\u2029", "\ufeff"})
-    if (text.find(mark) != std::string_view::npos)
-      return true;
-  return std::ranges::any_of(text,
-                             [](unsigned char c) { return (c < 0x20 && c != '\n') || c == 0x7f; });
+  return !is_printable(text) || text.find('\t') != std::string_view::npos
+         || text.find("\ufeff") != std::string_view::npos;
 }
 
 /// Whether the plain text would be read as structure.

@@ -1,5 +1,7 @@
 #include "actors/api/audit/lines.hpp"
 
+#include "config/base/printable.hpp"
+
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
@@ -96,15 +98,16 @@ lines::~lines() {
 }
 
 bool lines::say(std::string_view line) {
+  auto safe = printable_line(line);
   bool call = false;
   {
     std::lock_guard guard{lock_};
-    if (ended_ || waiting_.size() + line.size() > with_.queue_bytes) {
+    if (ended_ || waiting_.size() + safe.size() > with_.queue_bytes) {
       dropped_.fetch_add(1, std::memory_order_relaxed);
       return false;
     }
     auto had = std::pair{!waiting_.empty(), crowded()};
-    waiting_.append(line).append(1, '\n');
+    waiting_.append(safe).append(1, '\n');
     ++waiting_lines_;
     call = had != std::pair{true, crowded()};
   }

@@ -1,4 +1,5 @@
 // `troupe convert`: objects from one encoding or version to another, without a cluster.
+#include "actors/main/process/output.hpp"
 #include "actors/main/program.hpp"
 #include "config/versions/manifest.hpp"
 
@@ -54,8 +55,7 @@ result<int> run_convert(const convert_options& o) {
     for (auto& m : all)
       CHECK_RETURN(versions::to_version(*kinds, m, o.version));
   OR_RETURN(auto text, versions::write_manifests(*kinds, std::move(all), encoding_of(o.format)));
-  std::cout.write(text.data(), static_cast<std::streamsize>(text.size())).flush();
-  if (!std::cout)
+  if (o.format == "protobuf" ? !write_unguarded(text) : !(std::cout << text << std::flush))
     return failure{.reason = reason::internal, .message = "writing the result: the output failed"};
   return 0;
 }

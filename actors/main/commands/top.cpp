@@ -4,7 +4,9 @@
 #include "actors/debug/screen.hpp"
 #include "actors/main/commands/cluster.hpp"
 #include "actors/main/commands/interruption.hpp"
+#include "actors/main/process/output.hpp"
 #include "actors/main/program.hpp"
+#include "config/base/printable.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -35,12 +37,12 @@ public:
     direct.c_lflag &= ~static_cast<tcflag_t>(ICANON | ECHO);
     direct.c_cc[VSUSP] = _POSIX_VDISABLE; // the shell would get this screen
     tcsetattr(STDIN_FILENO, TCSANOW, &direct);
-    std::cout << "\033[?1049h\033[?25l";
+    write_unguarded("\033[?1049h\033[?25l");
   }
   full_screen(const full_screen&) = delete;
   full_screen& operator=(const full_screen&) = delete;
   ~full_screen() {
-    std::cout << "\033[?25h\033[?1049l" << std::flush;
+    write_unguarded("\033[?25h\033[?1049l");
     tcsetattr(STDIN_FILENO, TCSANOW, &before_);
   }
 
@@ -57,8 +59,8 @@ void draw_top(const nlohmann::json& picture, debug::screen_form& form, const std
   std::string last = "sort: b busy, m messages, w waiting, r restarts, t tree | arrows | q quit";
   if (!trouble.empty())
     last = "NO ANSWER, trying again: " + trouble;
-  std::cout << "\033[H" << debug::top_screen(picture, form) << last.substr(0, form.columns - 1)
-            << "\033[K" << std::flush;
+  write_unguarded("\033[H" + debug::top_screen(picture, form) // which has ASCII and colors only
+                  + printable_line(last.substr(0, form.columns - 1)) + "\033[K");
 }
 
 /// False: the user has enough. Arrows and page keys are told by one byte of their sequences.

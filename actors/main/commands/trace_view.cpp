@@ -2,6 +2,7 @@
 
 #include "actors/trace/query.hpp"
 #include "config/api/object.hpp"
+#include "config/base/printable.hpp"
 #include "config/settings/values.hpp"
 
 #include <nlohmann/json.hpp>
@@ -119,20 +120,21 @@ std::string as_text(const trace_events& chain) {
   std::string out;
   for (const auto& e : chain) {
     auto took = (e.value("ended", std::int64_t{0}) - e.value("started", std::int64_t{0})) / 1000;
-    out += clock_text(time_of(e)) + "  " + e.value("process", "") + "  " + actor_of(e, "sender")
-           + " -> " + actor_of(e, "receiver") + "  " + e.value("type", "");
+    auto line = clock_text(time_of(e)) + "  " + e.value("process", "") + "  "
+                + actor_of(e, "sender") + " -> " + actor_of(e, "receiver") + "  "
+                + e.value("type", "");
     if (auto object = e.value("object", ""); !object.empty())
-      out += "  " + object;
+      line += "  " + object;
     if (auto by = e.find("asked_by"); by != e.end())
-      out += "  " + by->value("user", "") + ": " + by->value("verb", "") + " "
-             + by->value("path", "") + " (" + by->value("agent", "") + ", "
-             + by->value("address", "") + ")";
+      line += "  " + by->value("user", "") + ": " + by->value("verb", "") + " "
+              + by->value("path", "") + " (" + by->value("agent", "") + ", "
+              + by->value("address", "") + ")";
     if (auto note = e.value("note", ""); !note.empty())
-      out += "  " + note;
-    out += "  (" + std::to_string(took) + " us";
+      line += "  " + note;
+    line += "  (" + std::to_string(took) + " us";
     if (auto outcome = e.value("outcome", ""); outcome != "handled")
-      out += ", " + outcome;
-    out += ")\n";
+      line += ", " + outcome;
+    out += printable_line(line) + ")\n";
   }
   return out;
 }
@@ -140,8 +142,9 @@ std::string as_text(const trace_events& chain) {
 std::string as_mermaid(const trace_events& chain) {
   std::string out = "sequenceDiagram\n";
   for (const auto& e : chain)
-    out += "  " + actor_of(e, "sender") + "->>" + e.value("process", "") + "."
-           + actor_of(e, "receiver") + ": " + e.value("type", "") + " " + e.value("object", "")
+    out += printable_line("  " + actor_of(e, "sender") + "->>" + e.value("process", "") + "."
+                          + actor_of(e, "receiver") + ": " + e.value("type", "") + " "
+                          + e.value("object", ""))
            + "\n";
   return out;
 }
