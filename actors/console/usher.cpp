@@ -155,12 +155,13 @@ std::vector<front::page_entry> pages(const usher_actor& usher) {
   auto files = [](const http::request& what, const api::user&, const http::responder& to) {
     to.answer(file_answer(built_files(), what, random_text()));
   };
-  return {
-    {.prefix = "/troupe/console/code", .anonymous = false, .serve = passed_to<wants_code>(usher)},
-    {.prefix = "/troupe/console/session",
-     .anonymous = true,
-     .serve = passed_to<wants_session>(usher)},
-    {.prefix = "/console", .anonymous = true, .serve = files}};
+  using front::page_audit;
+  using front::page_rights;
+  return {{"/troupe/console/code", page_rights::by_path, page_audit::recorded,
+           passed_to<wants_code>(usher)},
+          {"/troupe/console/session", page_rights::anybody, page_audit::recorded,
+           passed_to<wants_session>(usher)},
+          {"/console", page_rights::anybody, page_audit::none, files}};
 }
 
 } // namespace troupe::console

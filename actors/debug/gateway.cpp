@@ -14,11 +14,13 @@ namespace {
 constexpr duration picture_within = 2s;
 constexpr duration order_within = 10s;
 constexpr std::size_t most_processes = 50;      // in one picture
+constexpr std::size_t most_gatherings = 32;     // of pictures, at once
 constexpr std::size_t most_injected = 1U << 20; // bytes
 
 struct gateway_state {
   gateway_state() = default;
   gateway_dependencies with;
+  std::size_t gatherings = 0; // under way
 };
 using gateway_ptr = kernel::self_ptr<gateway_actor, gateway_state>;
 
@@ -85,6 +87,7 @@ json raft_lane(const gathering& g) {
 void part_came(gateway_ptr self, gathering& g) {
   if (--g.open > 0)
     return;
+  --self->state.gatherings;
   auto missing = json::array();
   for (const auto& [name, why] : g.missing)
     missing.push_back({{"name", name}, {"why", why}});
@@ -108,6 +111,11 @@ result<void> gather(gateway_ptr self, const http::target& asked, const http::res
       CHECK_RETURN(check_known(known, name));
     }
   }
+  if (self->state.gatherings >= most_gatherings)
+    return failure{.reason = reason::too_many_requests,
+                   .message = "list the actors: too many requests are under way; try again",
+                   .retry_after_seconds = 1};
+  ++self->state.gatherings;
   auto g = std::make_shared<gathering>(gathering{.to = to});
   if (names.size() > most_processes) {
     g->more.assign(names.begin() + most_processes, names.end());

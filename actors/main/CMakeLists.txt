@@ -27,7 +27,7 @@ troupe_module(actors_main
           node/node_places.cpp
           master/backups.cpp node/node.cpp node/node_masters.cpp process/pages.cpp process/trace_page.cpp process/trace_search.cpp process/trace_reader.cpp process/trace_of_all.cpp process/host_process.cpp process/enter.cpp
           master/master_edge.cpp master/master_pages.cpp master/master_tls.cpp
-          master/why_page.cpp process/output.cpp
+          master/why_page.cpp process/slow_page.cpp process/output.cpp
           master/trace_export.cpp process/trace_spans.cpp process/trace_collector.cpp
           commands/processes.cpp commands/cluster.cpp commands/inspect.cpp commands/up_down.cpp commands/readiness.cpp
           node/node_kubelet.cpp node/node_runtime.cpp node/node_wishes.cpp node/hollow.cpp

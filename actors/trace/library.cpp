@@ -1,6 +1,7 @@
 #include "actors/trace/files.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <fcntl.h>
 #include <filesystem>
 #include <iterator>
@@ -12,6 +13,7 @@ namespace {
 
 constexpr std::size_t at_once = 8U << 10; // most heads are shorter
 constexpr std::size_t most_volumes = 16;
+constexpr duration longest_search = 15s; // whoever asks gives up soon after
 
 /// False: the file is shorter.
 bool read_at(int file, std::uint64_t at, std::size_t size, std::string& to) {
@@ -141,11 +143,12 @@ library::found library::search(const query& q) {
   found out;
   std::vector<std::vector<message>> by_block; // newest first
   std::size_t have = 0;
+  auto until = std::chrono::steady_clock::now() + longest_search;
   for (auto i = places_.size(); i-- > 0;) {
     const auto& p = places_[i];
     if (!of.in_range(p.head) || !of.has_words(p.head))
       continue;
-    if (have >= q.limit) {
+    if (have >= q.limit || std::chrono::steady_clock::now() > until) {
       out.more = true;
       break;
     }

@@ -172,6 +172,8 @@ rules:
   - {group: authentication.k8s.io}
 - level: Metadata
   verbs: [create, update, patch, delete, deletecollection, post, put]
+- level: Metadata
+  nonResourceURLs: ["/troupe/*"]
 )";
 
 std::string_view name_of(level l) { return levels[static_cast<std::size_t>(l)]; }

@@ -18,12 +18,6 @@ namespace troupe::front {
 namespace {
 
 constexpr duration health_deadline = 1s;
-constexpr std::string_view audited_pages[] = {"/troupe/trace", "/troupe/why", "/troupe/debug/",
-                                              "/troupe/kill", "/troupe/console/code"};
-
-bool in_group(const api::user& who, std::string_view group) {
-  return std::find(who.groups.begin(), who.groups.end(), group) != who.groups.end();
-}
 
 using health_reply = std::function<void(http::response)>;
 
@@ -64,75 +58,6 @@ void serve_health(pointer self, const health_question& q, const health_reply& to
         store.why = l ? "no leader is known" : l.error().message;
       to(health_answer(q, {{.name = "ping"}, store, its_disk}));
     });
-}
-
-/// The page that is meant; null: none.
-const page_entry* page_of(const std::vector<page_entry>& pages, const http::request& what) {
-  auto path = std::string_view{what.target}.substr(0, what.target.find('?'));
-  auto entry = std::find_if(pages.begin(), pages.end(),
-                            [&](const page_entry& p) { return path.starts_with(p.prefix); });
-  return entry == pages.end() ? nullptr : &*entry;
-}
-
-/// Whoever runs the cluster sees its pages also while nobody can be asked about roles.
-bool runs_cluster(const api::user& who) {
-  return in_group(who, "system:masters") || in_group(who, "system:troupe:masters");
-}
-
-/// Somebody wants a path that is no resource.
-api::request path_request(const http::request& what, const api::user& who, api::credentials shown) {
-  api::request out;
-  out.verb = api::verb::document;
-  out.path = what.target;
-  out.method = http::lower(what.method);
-  out.from = who;
-  out.shown = std::move(shown);
-  return out;
-}
-
-/// Asks a worker who that is, and whether a rule lets them (nonResourceURLs).
-void judge_path(pointer self, api::request asks, std::function<void(result<client::called>)> then) {
-  self->ask(self->state.worker(), client::call{std::move(asks)}, client::call_deadline)
-    .then([then = std::move(then)](result<client::called> r) { then(std::move(r)); });
-}
-
-/// The audit log says who read the trace, which tells of everybody's requests, and who debugged.
-observed_ptr noted(pointer self, const http::request& what, api::request& asks) {
-  auto from = origin_of(what);
-  if (from.id.empty())
-    from.id = pipeline::make_uid(self->state.random);
-  return observed::begin(self->state.with.observers, std::move(from), asks);
-}
-
-void serve_page(pointer self, const page_entry& page, http::request what, const api::user& who,
-                const http::responder& to) {
-  auto shown = http::credentials_of(what);
-  if (!shown)
-    return to.answer(http::failure_response(shown.error()));
-  auto runs = shown->token.empty() && !shown->as && runs_cluster(who);
-  auto asks = path_request(what, who, std::move(*shown));
-  auto audited =
-    std::ranges::any_of(audited_pages, [&](auto path) { return what.target.starts_with(path); });
-  auto seen = audited ? noted(self, what, asks) : nullptr;
-  if (page.anonymous || runs) {
-    if (asks.trail) {
-      asks.trail->real = who;
-      asks.trail->decision = "allow";
-    }
-    if (seen)
-      seen->ended(200);
-    return page.serve(what, who, to);
-  }
-  auto held = std::make_shared<http::request>(std::move(what));
-  judge_path(self, std::move(asks),
-             [serve = page.serve, seen, held, who, to](const result<client::called>& r) {
-               auto may = r && r->answer.code == 204;
-               if (seen)
-                 r ? seen->ended(may ? 200 : r->answer.code) : seen->lost(r.error());
-               if (may)
-                 return serve(*held, who, to);
-               to.answer(r ? http::to_http(r->answer) : http::failure_response(r.error()));
-             });
 }
 
 /// Anybody may ask how it is, but nobody with a token that is none. False: it is no such question.
@@ -217,7 +142,7 @@ void serve(pointer self, http::request what, const http::responder& to) {
   if (serve_health(self, what, who, to))
     return;
   kernel::trace::asked_by(asker_of(what, who));
-  if (const auto* page = page_of(self->state.with.pages, what))
+  if (const auto* page = page_of(self->state.with.pages, what.target))
     return serve_page(self, *page, std::move(what), who, to);
   if (serve_aggregated(self, what, who, to))
     return;
@@ -284,22 +209,19 @@ api::user user_of(const http::peer& from) {
   return out;
 }
 
-void serve_pages(const std::vector<page_entry>& pages, http::request what,
-                 const http::responder& to, const page_judge& judge) {
-  const auto* page = page_of(pages, what);
-  if (!page)
-    return to.answer(
-      http::failure_response({.reason = reason::not_found,
-                              .message = "the server could not find the requested resource"}));
-  auto who = user_of(what.from);
-  if (page->anonymous || runs_cluster(who))
-    return page->serve(what, who, to);
-  auto held = std::make_shared<const http::request>(std::move(what));
-  judge(held, who, [held, to, serve = page->serve](const result<api::user>& may) {
-    if (!may)
-      return to.answer(http::failure_response(may.error()));
-    serve(*held, *may, to);
-  });
+api::request path_request(const http::request& what, const api::user& who, api::credentials shown) {
+  api::request out;
+  out.verb = api::verb::document;
+  out.path = what.target;
+  out.method = http::lower(what.method);
+  out.from = who;
+  out.shown = std::move(shown);
+  return out;
+}
+
+void judge_path(pointer self, api::request asks, std::function<void(result<client::called>)> then) {
+  self->ask(self->state.worker(), client::call{std::move(asks)}, client::call_deadline)
+    .then([then = std::move(then)](result<client::called> r) { then(std::move(r)); });
 }
 
 front_actor spawn_front(const kernel::place& at, front_dependencies with) {
@@ -309,7 +231,10 @@ front_actor spawn_front(const kernel::place& at, front_dependencies with) {
       self->state.with = std::move(d);
       self->state.random = self->process().random(self->path());
       self->state.with.observers->kinds = self->state.with.catalog;
-      self->state.with.observers->now = [p = &self->process()] { return p->now(); };
+      self->state.with.observers->now = [p = self->process().weak_from_this()] {
+        auto it = p.lock(); // a request that nobody answered may outlive it
+        return it ? it->now() : instant{};
+      };
       return {
         [self](const arrived& m) { serve(self, std::move(*m.what), m.to); },
         [self](const drained& m) { go_on(self, m.what); },

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/api/front/observed.hpp"
+#include "actors/api/front/page.hpp"
 #include "actors/api/http/client.hpp"
 #include "actors/api/http/credentials.hpp"
 #include "actors/api/http/server.hpp"
@@ -33,16 +34,6 @@ struct arrived {
   http::responder to;
 };
 using front_actor = caf::typed_actor<proto::tell<arrived>>;
-
-/// Serves paths that are none of Kubernetes' API ("/metrics", "/troupe/..."). Answers later or at
-/// once. `who` is authenticated, not authorized.
-using page =
-  std::function<void(const http::request& what, const api::user& who, http::responder to)>;
-struct page_entry {
-  std::string prefix;     // of the path
-  bool anonymous = false; // else for whoever a role lets (nonResourceURLs), or 401 and 403
-  page serve;
-};
 
 struct disk_condition {
   std::string warning; // empty: nothing is wrong

@@ -44,6 +44,14 @@ struct look_again {
 using front_interface = front_actor::extend<proto::tell<drained>, proto::tell<look_again>>;
 using pointer = kernel::self_ptr<front_interface, front_state>;
 
+/// Somebody wants a path that is no resource.
+api::request path_request(const http::request& what, const api::user& who, api::credentials shown);
+/// Asks a worker who that is, and whether a rule lets them (nonResourceURLs).
+void judge_path(pointer self, api::request asks, std::function<void(result<client::called>)> then);
+/// Serves the page to a caller who has its rights, and refuses others. (page_gate.cpp)
+void serve_page(pointer self, const page_entry& page, http::request what, const api::user& who,
+                const http::responder& to);
+
 /// Streams a watch to the client. (watch.cpp)
 void serve_watch(pointer self, api::request what, const observed_ptr& seen, http::responder to);
 /// Hands over what there was no room for, then asks for more.

@@ -166,9 +166,19 @@ void outbox::lost(bool quietly) {
       call();
 }
 
-exchange::~exchange() { box_->abandoned(); }
+exchange::~exchange() {
+  if (on_answer_)
+    answers(box_->gone() ? 499 : 500);
+  box_->abandoned();
+}
+
+void exchange::answers(int code) {
+  if (on_answer_ && !answered_.exchange(true))
+    on_answer_(code);
+}
 
 void exchange::begin(int code, fields with) {
+  answers(code);
   if (code != 200)
     messages_.reset();
   if (messages_)
@@ -237,6 +247,7 @@ void stream::on_drain(std::function<void()> then) const { to_->box()->on_drain(s
 void stream::on_gone(std::function<void()> then) const { to_->box()->on_gone(std::move(then)); }
 
 void responder::answer(response with) const {
+  to_->answers(with.code);
   to_->box()->open(std::move(with), outbox::kind::whole);
 }
 
@@ -248,6 +259,7 @@ stream responder::begin(int code, fields with) const {
 void responder::use_messages(message_form how) const { to_->use(std::move(how)); }
 
 duplex responder::upgrade(fields with) const {
+  to_->answers(101);
   auto in =
     to_->box()->open_tunnel({.code = 101, .fields = std::move(with), .body = {}, .source = {}});
   if (!in)
@@ -255,6 +267,7 @@ duplex responder::upgrade(fields with) const {
   return duplex{std::make_shared<detail::tunnel>(to_->box(), std::move(in))};
 }
 
+void responder::on_answer(std::function<void(int)> then) const { to_->on_answer(std::move(then)); }
 bool responder::gone() const { return to_->box()->gone(); }
 void responder::on_gone(std::function<void()> then) const { to_->box()->on_gone(std::move(then)); }
 

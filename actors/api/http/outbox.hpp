@@ -5,6 +5,7 @@
 #include "actors/api/http/inflow.hpp"
 #include "actors/api/http/server.hpp"
 
+#include <atomic>
 #include <functional>
 #include <mutex>
 #include <optional>
@@ -90,6 +91,10 @@ public:
   exchange& operator=(const exchange&) = delete;
   const std::shared_ptr<outbox>& box() const { return box_; }
 
+  void on_answer(std::function<void(int)> then) { on_answer_ = std::move(then); }
+  /// Tells who wants to know, the first time.
+  void answers(int code);
+
   // of a stream
   void use(message_form how) { messages_ = std::move(how); }
   void begin(int code, fields with);
@@ -101,6 +106,8 @@ private:
 
   std::shared_ptr<outbox> box_;
   std::optional<message_form> messages_;
+  std::function<void(int)> on_answer_;
+  std::atomic<bool> answered_{false};
 };
 
 /// An upgraded connection as its user holds it; closed when the last copy goes.

@@ -97,6 +97,9 @@ public:
   /// Called once on an I/O thread when the client went away before the answer's end; at once if it
   /// already has.
   void on_gone(std::function<void()> then) const;
+  /// Called once with the answer's code, on the thread that answers, before the client gets it;
+  /// with 499 if the client left unanswered. To be set before another thread has the responder.
+  void on_answer(std::function<void(int code)> then) const;
 
   explicit responder(std::shared_ptr<detail::exchange> to) : to_(std::move(to)) {}
 

@@ -9,6 +9,8 @@
 #include "actors/api/worker/state.hpp"
 #include "actors/kernel/trace/remark.hpp"
 
+#include <nlohmann/json.hpp>
+
 #include <algorithm>
 #include <memory>
 
@@ -252,11 +254,16 @@ at_once perform(pointer self, const job_ptr& j, order::wait o) {
 // -- what it comes to -----------------------------------------------------------------------------
 
 /// What is no resource.
-api::response document(const dependencies& with, const api::request& r, const store::view& view) {
+api::response document(const dependencies& with, const api::request& r, const store::view& view,
+                       const authz::policy& roles) {
   auto elsewhere = std::any_of(with.elsewhere.begin(), with.elsewhere.end(),
                                [&](const std::string& start) { return r.path.starts_with(start); });
-  if (elsewhere)
-    return {.code = 204};
+  if (elsewhere) { // the gateway serves it, and may ask for more than the path (front/page.hpp)
+    auto held = nlohmann::json::array();
+    for (const auto& one : authz::rules_of(r.from, "", roles).list)
+      held.push_back(authz::to_json(one));
+    return {.code = 204, .body = share(held.dump())};
+  }
   if (auto identity = identity_document(with.tokens, r.path))
     return std::move(*identity);
   auto own = with.pages->get(r, with.kinds->all(view));
@@ -307,7 +314,7 @@ at_once perform(pointer self, const job_ptr& j, order::prepare) {
     return std::nullopt;
   }
   if (r.verb == api::verb::document)
-    return event::prepared{pipeline::finished{document(s.with, r, view)}};
+    return event::prepared{pipeline::finished{document(s.with, r, view, *s.roles)}};
   if (auto pause = s.paced.pause_of(r.from.name, self->now()); pause > duration{})
     return sit_out(self, j, pause);
   auto kinds = s.with.kinds->of(view, r.group, r.version, r.resource);

@@ -140,9 +140,8 @@ backup_page_actor spawn_backup_page(const kernel::place& at, backup_dependencies
 }
 
 front::page_entry backup_page(const backup_page_actor& by) {
-  return {.prefix = path,
-          .anonymous = false,
-          .serve = [by](const http::request& what, const api::user&, const http::responder& to) {
+  return {path, front::page_rights::reads_all, front::page_audit::recorded,
+          [by](const http::request& what, const api::user&, const http::responder& to) {
             kernel::tell(by, backup_asked{std::make_shared<const http::request>(what), to});
           }};
 }

@@ -46,19 +46,20 @@ std::vector<front::page_entry> master::pages() {
     [d = trace_everywhere()](const http::request& what, const api::user& who) {
       return trace_of_all(d, what, who);
     });
-  out.insert(out.begin(), {.prefix = join::path, .anonymous = true, .serve = knock});
-  out.insert(out.begin(), why_page(trace_everywhere()));
   auto debug = [gateway = debug_.handle()](const http::request& what, const api::user&,
                                            const http::responder& to) {
     kernel::tell(gateway, debug::requested{std::make_shared<const http::request>(what), to});
   };
-  for (auto prefix : {debug::actors_path, debug::debug_prefix})
-    out.insert(out.begin(), {.prefix = std::string{prefix}, .anonymous = false, .serve = debug});
-  auto of_console = console::pages(usher_.handle());
-  out.insert(out.begin(), of_console.begin(), of_console.end());
-  auto of_members = members_pages(members_.handle());
-  out.insert(out.begin(), of_members.begin(), of_members.end());
-  out.insert(out.begin(), backup_page(backups_.handle()));
+  using front::page_audit;
+  using front::page_rights;
+  out.emplace_back(join::path, page_rights::anybody, page_audit::recorded, knock);
+  out.emplace_back(std::string{debug::actors_path}, page_rights::by_path, page_audit::none, debug);
+  out.emplace_back(std::string{debug::debug_prefix}, page_rights::administers, page_audit::recorded,
+                   debug);
+  out.push_back(why_page(trace_everywhere()));
+  out.push_back(backup_page(backups_.handle()));
+  for (const auto& more : {console::pages(usher_.handle()), members_pages(members_.handle())})
+    out.insert(out.end(), more.begin(), more.end());
   return out;
 }
 

@@ -95,8 +95,8 @@ std::vector<front::page_entry> members_pages(const members_page_actor& by) {
   auto pass = [by](const http::request& what, const api::user&, const http::responder& to) {
     kernel::tell(by, members_asked{std::make_shared<const http::request>(what), to});
   };
-  return {{.prefix = list_path, .anonymous = false, .serve = pass},
-          {.prefix = remove_path, .anonymous = false, .serve = pass}};
+  return {{list_path, front::page_rights::by_path, front::page_audit::none, pass},
+          {remove_path, front::page_rights::administers, front::page_audit::recorded, pass}};
 }
 
 } // namespace troupe::program

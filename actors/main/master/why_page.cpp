@@ -12,13 +12,11 @@ constexpr std::size_t inquiries_waiting = 128;
 result<why::answer> inquire_as(const trace_of_all_dependencies& with, const http::request& what,
                                const api::user& who) {
   OR_RETURN(auto asked, http::parse_target(what.target));
-  OR_RETURN(auto shown, http::credentials_of(what));
   auto get = [&](const std::string& target, std::string_view accept) -> result<why::reply> {
     OR_RETURN(auto r,
               http::to_api(
                 {.method = "GET", .target = target, .fields = {{"Accept", std::string{accept}}}}));
     r.from = who;
-    r.shown = shown;
     OR_RETURN(auto told, kernel::ask_and_wait(with.process, with.api, client::call{std::move(r)},
                                               client::call_deadline));
     if (told.answer.code == 204 && target.starts_with("/troupe/trace?")) { // a role allows it
@@ -61,7 +59,7 @@ front::page_entry why_page(trace_of_all_dependencies with) {
                                         .message = "explain it: too many ask why just now",
                                         .retry_after_seconds = 1}));
   };
-  return {.prefix = "/troupe/why", .serve = serve};
+  return {"/troupe/why", front::page_rights::by_path, front::page_audit::recorded, serve};
 }
 
 } // namespace troupe::program

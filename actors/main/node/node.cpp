@@ -168,22 +168,21 @@ result<void> node::start_https() {
     kernel::tell(kubelet, kubelet::asked{std::make_shared<const http::request>(what), to});
   };
   std::vector<front::page_entry> pages;
-  for (const char* prefix : kubelet::server_paths)
-    pages.push_back({.prefix = prefix, .anonymous = false, .serve = ask_kubelet});
+  for (const char* prefix : kubelet::server_paths) // the master that passes them on audits them
+    pages.emplace_back(prefix, front::page_rights::by_path, front::page_audit::none, ask_kubelet);
   auto ask_meter = [meter = meter_.handle()](const http::request& what, const api::user&,
                                              const http::responder& to) {
     kernel::tell(meter, kubelet::asked{std::make_shared<const http::request>(what), to});
   };
   for (const char* prefix : usage::meter_paths)
-    pages.push_back({.prefix = prefix, .anonymous = false, .serve = ask_meter});
-  pages.push_back(
-    {.prefix = "/troupe/import",
-     .anonymous = false,
-     .serve = [this](const http::request& what, const api::user&, const http::responder& to) {
-       if (!files_->post([this, what, to] { to.answer(import_image(what)); }))
-         to.answer(http::failure_response(
-           {.reason = reason::too_many_requests, .message = "too much is being imported"}));
-     }});
+    pages.emplace_back(prefix, front::page_rights::by_path, front::page_audit::none, ask_meter);
+  pages.emplace_back(
+    "/troupe/import", front::page_rights::administers, front::page_audit::recorded,
+    [this](const http::request& what, const api::user&, const http::responder& to) {
+      if (!files_->post([this, what, to] { to.answer(import_image(what)); }))
+        to.answer(http::failure_response(
+          {.reason = reason::too_many_requests, .message = "too much is being imported"}));
+    });
   auto metrics = [kept = certificates_, dns = dns_.server] {
     return renewal::metrics_of(kept->get()) + (dns ? dns->metrics() : "");
   };

@@ -101,7 +101,7 @@ int host_process::run(kernel::tree t,
 }
 
 kernel::child trace_reader(const host_process& of, const kernel::stable<trace_reader_actor>& as) {
-  std::shared_ptr<kernel::blocking_pool> files = kernel::make_blocking_pool("trace-links", 1, 32);
+  std::shared_ptr<kernel::blocking_pool> files = kernel::make_blocking_pool("trace-links", 4, 32);
   return {.name = "trace",
           .spawn = [archive = of.archive(), files](
                      const kernel::place& at) { return spawn_trace_reader(at, archive, files); },

@@ -2,7 +2,7 @@
 
 #include "actors/api/http/credentials.hpp"
 #include "actors/api/http/mapping.hpp"
-#include "actors/kernel/pool.hpp"
+#include "actors/main/process/slow_page.hpp"
 #include "actors/main/process/trace_page.hpp"
 
 #include <nlohmann/json.hpp>
@@ -19,7 +19,8 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t questions_waiting = 32; // to the trace
+constexpr std::size_t searches_of_master = 4; // at once, each of another caller
+constexpr std::size_t searches_of_node = 2;
 
 http::response json_answer(const json& tree, int code = 200) {
   return {.code = code,
@@ -114,25 +115,30 @@ http::response metrics_page(const kernel::process_ptr& process, const traces::ar
           .source = {}};
 }
 
-http::response serve(const kernel::process_ptr& process, const traces::archive& archive,
-                     const std::function<void(json&)>& more,
-                     const std::function<std::string()>& metrics, const http::request& what) {
-  auto asked = http::parse_target(what.target);
-  if (!asked)
-    return http::failure_response(asked.error());
-  if (asked->path == "/troupe/status")
-    return status_page(process, archive, more);
-  if (asked->path == "/troupe/kill" && what.method == "POST")
-    return kill_page(process, *asked);
-  if (asked->path == "/troupe/record" && what.method == "POST") {
-    process->tracer().set_recording(asked->option("on") != "false");
-    process->tracer().lose_causes_into(std::string{asked->option("lose-causes-into")});
-    return json_answer({{"ok", true}});
-  }
-  if (asked->path == "/metrics")
-    return metrics_page(process, archive, metrics);
+http::response record_page(const kernel::process_ptr& process, const http::target& asked) {
+  process->tracer().set_recording(asked.option("on") != "false");
+  process->tracer().lose_causes_into(std::string{asked.option("lose-causes-into")});
+  return json_answer({{"ok", true}});
+}
+
+http::response no_such_page() {
   return http::failure_response(
     {.reason = reason::not_found, .message = "the server could not find the requested resource"});
+}
+
+/// A page of exactly one path that answers at once. Those that change something take POST only.
+front::page_entry quick_page(const char* path, front::page_rights rights, front::page_audit audit,
+                             std::function<http::response(const http::target&)> answer) {
+  auto changes = rights == front::page_rights::administers;
+  return {path, rights, audit,
+          [path, changes, answer = std::move(answer)](const http::request& what, const api::user&,
+                                                      const http::responder& to) {
+            auto asked = http::parse_target(what.target);
+            if (!asked)
+              return to.answer(http::failure_response(asked.error()));
+            auto meant = asked->path == path && (!changes || what.method == "POST");
+            to.answer(meant ? answer(*asked) : no_such_page());
+          }};
 }
 
 /// By certificate alone: nothing in the request makes somebody else of them.
@@ -177,27 +183,26 @@ std::vector<front::page_entry> process_pages(kernel::process_ptr process,
                                              std::function<void(json&)> more,
                                              std::function<std::string()> metrics,
                                              search_everywhere everywhere) {
-  std::shared_ptr<kernel::blocking_pool> files =
-    kernel::make_blocking_pool("trace-reader", 2, questions_waiting);
-  auto search = [process, archive, files, everywhere = std::move(everywhere)](
-                  const http::request& what, const api::user& who, const http::responder& to) {
-    auto job = [process, archive, everywhere, what, who, to] {
-      auto found = find_messages(process, *archive, everywhere, what, who);
-      to.answer(found ? json_answer(*found) : http::failure_response(found.error()));
-    };
-    if (!files->post(job))
-      to.answer(http::failure_response({.reason = reason::too_many_requests,
-                                        .message = "search the trace: too many search it now",
-                                        .retry_after_seconds = 1}));
-  };
-  auto page = [process = std::move(process), archive = std::move(archive), more = std::move(more),
-               metrics = std::move(metrics)](const http::request& what, const api::user&,
-                                             const http::responder& to) {
-    to.answer(serve(process, *archive, more, metrics, what));
-  };
-  return {{.prefix = "/troupe/trace", .anonymous = false, .serve = search},
-          {.prefix = "/troupe/", .anonymous = false, .serve = page},
-          {.prefix = "/metrics", .anonymous = false, .serve = page}};
+  using front::page_audit;
+  using front::page_rights;
+  using asked = const http::target&;
+  auto search = slow_page("trace-reader", everywhere ? searches_of_master : searches_of_node,
+                          [=](const http::request& what, const api::user& who) {
+                            auto found = find_messages(process, *archive, everywhere, what, who);
+                            return found ? json_answer(*found)
+                                         : http::failure_response(found.error());
+                          });
+  return {{"/troupe/trace", page_rights::by_path, page_audit::recorded, std::move(search)},
+          quick_page("/troupe/status", page_rights::by_path, page_audit::none,
+                     [=](asked) { return status_page(process, *archive, more); }),
+          quick_page("/metrics", page_rights::by_path, page_audit::none,
+                     [=](asked) { return metrics_page(process, *archive, metrics); }),
+          quick_page("/troupe/kill", page_rights::administers, page_audit::recorded,
+                     [=](asked what) { return kill_page(process, what); }),
+          quick_page("/troupe/record", page_rights::administers, page_audit::recorded,
+                     [=](asked what) { return record_page(process, what); }),
+          quick_page("/troupe/", page_rights::by_path, page_audit::none,
+                     [](asked) { return no_such_page(); })};
 }
 
 } // namespace troupe::program

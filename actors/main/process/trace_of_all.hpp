@@ -12,15 +12,8 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include <functional>
-#include <set>
 
 namespace troupe::program {
-
-/// Whether somebody may `get` an object: "pods/default/web-1", or "pods/default/" for all of those.
-using may_get = std::function<bool(const std::string& object)>;
-
-/// Leaves what concerns objects that may be seen. What names none tells of others by its paths.
-void hide_others(trace_events& events, const may_get& may);
 
 struct trace_of_all_dependencies {
   kernel::process_ptr process;
@@ -30,10 +23,11 @@ struct trace_of_all_dependencies {
   std::function<schema::catalog_ptr()> kinds; // custom ones too
 };
 
-/// Everything, whoever asks. Waits for others: not for an actor's thread.
+/// Everything, whoever asks. Processes that were not asked within 25 s are missing.
+/// Waits for others: not for an actor's thread.
 trace_answer search_linked(const trace_of_all_dependencies& with, const trace_question& what);
 
-/// Waits for others: not for an actor's thread.
+/// `who` is authenticated. Waits for others: not for an actor's thread.
 result<nlohmann::json> trace_of_all(const trace_of_all_dependencies& with,
                                     const http::request& what, const api::user& who);
 

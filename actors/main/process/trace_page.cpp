@@ -1,5 +1,7 @@
 #include "actors/main/process/trace_page.hpp"
 
+#include "actors/main/process/trace_search.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -10,7 +12,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t most_events = 10'000; // in one answer
+constexpr auto most_events = most_events_of_process;
 
 failure not_understood(std::string_view name, std::string_view value, std::string_view instead) {
   return {.reason = reason::bad_request,

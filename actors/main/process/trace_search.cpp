@@ -13,7 +13,8 @@ namespace {
 using nlohmann::json;
 
 constexpr std::size_t ids_at_once = 300; // as many as a request's line holds
-constexpr std::size_t most_messages = 20'000;
+constexpr std::size_t most_messages = 20'000; // from then on no causes are looked for
+constexpr std::size_t most_in_answer = 60'000;
 constexpr int most_hops = 64; // of a chain between processes
 
 std::uint64_t id_in(const json& e) { return e.value("id", std::uint64_t{0}); }
@@ -40,37 +41,28 @@ public:
   searching(const std::vector<std::string>& processes, const ask_process& ask)
       : processes_(processes), ask_(ask) {}
 
-  /// What came is taken in; causes that are not there yet are remembered.
-  void ask(const std::string& process, const std::string& query) {
-    if (silent_.contains(process))
+  /// The messages that match in one process.
+  void ask_for_matches(const std::string& process, const std::string& query,
+                       const trace_filter* only) {
+    auto page = ask(process, query);
+    if (!page.is_object())
       return;
-    auto page = ask_(process, "/troupe/trace?" + query);
-    if (!page) {
-      silent_.insert(process);
-      out_.missing.push_back(
-        {.reason = page.error().reason, .message = process + ": " + page.error().message});
-      return;
+    auto more = page.value("more", false);
+    if (only != nullptr) {
+      auto& events = page.at("events").get_ref<json::array_t&>();
+      std::erase_if(events, [&](const json& e) { return !only->shows(e); });
+      more = (more && only->tells_more) || events.size() > only->limit
+             || events.size() >= most_events_of_process;
+      if (events.size() > only->limit)
+        events.erase(events.begin(), events.end() - static_cast<std::ptrdiff_t>(only->limit));
     }
-    if (!heard_.contains(process)) {
-      heard_.insert(process);
-      out_.lost += page->value("lost", std::uint64_t{0});
-      if (auto since = page->value("since", std::int64_t{0});
-          since != 0 && (out_.since == 0 || since < out_.since))
-        out_.since = since;
-    }
-    out_.more = out_.more || page->value("more", false);
-    for (auto& e : page->at("events")) {
-      home_[tag_of(id_in(e))] = process;
-      if (!seen_.insert(id_in(e)).second)
-        continue;
-      for (const auto& c : e.value("causes", json::array()))
-        wanted_.insert(c.get<std::uint64_t>());
-      out_.events.push_back(std::move(e));
-    }
+    out_.more = out_.more || more;
+    take_in(process, page);
   }
 
-  /// Goes back from process to process until nobody knows more.
-  void ask_for_causes(const std::string& chain) {
+  /// Goes back from process to process until nobody knows more. False: there would be more.
+  bool ask_for_causes(const std::string& chain) {
+    bool whole = true;
     for (int hop = 0; hop < most_hops && out_.events.size() < most_messages; ++hop) {
       std::map<std::string, std::vector<std::uint64_t>> at;
       for (auto id : wanted_)
@@ -83,13 +75,18 @@ public:
         }
       wanted_.clear();
       if (at.empty())
-        return;
+        return whole;
       for (const auto& [process, ids] : at)
         for (std::size_t from = 0; from < ids.size(); from += ids_at_once)
-          ask(process, chain + "&ids=" + text_of(ids, from));
+          if (auto page = ask(process, chain + "&ids=" + text_of(ids, from)); page.is_object()) {
+            whole = whole && !page.value("more", false);
+            take_in(process, page);
+          }
     }
-    out_.more = true;
+    return false;
   }
+
+  bool has_more() const { return out_.more; }
 
   trace_answer take() {
     put_in_order(out_.events);
@@ -98,6 +95,51 @@ public:
   }
 
 private:
+  /// Null: the process does not answer.
+  json ask(const std::string& process, const std::string& query) {
+    if (silent_.contains(process))
+      return {};
+    auto page = ask_(process, "/troupe/trace?" + query);
+    if (!page) {
+      silent_.insert(process);
+      out_.missing.push_back(
+        {.reason = page.error().reason, .message = process + ": " + page.error().message});
+      return {};
+    }
+    if (!heard_.contains(process)) {
+      heard_.insert(process);
+      out_.lost += page->value("lost", std::uint64_t{0});
+      if (auto since = page->value("since", std::int64_t{0});
+          since != 0 && (out_.since == 0 || since < out_.since))
+        out_.since = since;
+    }
+    return std::move(*page);
+  }
+
+  /// Causes that are not there yet are remembered.
+  void take_in(const std::string& process, json& page) {
+    for (auto& e : page.at("events")) {
+      home_[tag_of(id_in(e))] = process;
+      if (!seen_.insert(id_in(e)).second)
+        continue;
+      for (const auto& c : e.value("causes", json::array()))
+        wanted_.insert(c.get<std::uint64_t>());
+      out_.events.push_back(std::move(e));
+    }
+    if (out_.events.size() > most_in_answer)
+      keep_newest();
+  }
+
+  void keep_newest() {
+    put_in_order(out_.events);
+    auto first = out_.events.end() - static_cast<std::ptrdiff_t>(most_in_answer);
+    for (auto e = out_.events.begin(); e != first; ++e)
+      seen_.erase(id_in(*e));
+    out_.events.erase(out_.events.begin(), first);
+    out_.more = true;
+    wanted_.clear(); // there is no room for causes
+  }
+
   static std::string text_of(const std::vector<std::uint64_t>& ids, std::size_t from) {
     std::string out;
     for (auto i = from; i < std::min(ids.size(), from + ids_at_once); ++i)
@@ -122,11 +164,16 @@ trace_answer search_trace(const std::vector<std::string>& processes, const trace
                           const ask_process& ask) {
   searching s{processes, ask};
   auto chain = "chain=causes" + (what.back_to.empty() ? "" : "&back-to=" + what.back_to);
+  auto at_once = what.causes && what.only == nullptr; // each process follows its own part
   for (const auto& p : processes)
-    s.ask(p, what.query + (what.causes ? "&" + chain : ""));
-  if (what.causes)
-    s.ask_for_causes(chain);
-  return s.take();
+    s.ask_for_matches(p, what.query + (at_once ? "&" + chain : ""), what.only);
+  auto more_matches = s.has_more();
+  auto whole = !what.causes || s.ask_for_causes(chain);
+  auto out = s.take();
+  out.more = what.only == nullptr ? out.more || !whole : more_matches;
+  if (what.only != nullptr) // a chain leads through hidden messages
+    std::erase_if(out.events, [&](const json& e) { return !what.only->shows(e); });
+  return out;
 }
 
 trace_events led_to_by(const trace_events& events, std::uint64_t first) {

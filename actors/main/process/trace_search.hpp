@@ -16,10 +16,22 @@ namespace troupe::program {
 /// Events as the processes give them (`trace -o json`).
 using trace_events = std::vector<nlohmann::json>;
 
+inline constexpr std::size_t most_events_of_process = 10'000; // that match, in one answer
+
+/// For a reader who may see only some messages.
+struct trace_filter {
+  std::function<bool(const nlohmann::json& message)> shows;
+  std::size_t limit = 0;   // of the matches that it shows, of each process; the query has none
+  bool tells_more = false; // whether that a process has more than it gave is no secret
+};
+
 struct trace_question {
   std::string query;   // of /troupe/trace, without `chain`
   bool causes = false; // also what led to the messages, wherever that was
   std::string back_to; // ns since the epoch: no causes that had ended before; empty: all
+  /// Applied before anything is counted or followed, so that neither `more` nor the chain depends
+  /// on a match that is hidden. Null: all is shown.
+  const trace_filter* only = nullptr;
 };
 
 struct trace_answer {
@@ -34,6 +46,7 @@ struct trace_answer {
 using ask_process =
   std::function<result<nlohmann::json>(const std::string& process, const std::string& target)>;
 
+/// At most 60,000 messages, the newest, however many processes there are.
 trace_answer search_trace(const std::vector<std::string>& processes, const trace_question& what,
                           const ask_process& ask);
 

@@ -148,5 +148,18 @@ TEST_CASE("trace: a search goes from process to process, and asks for each cause
   CHECK(asked <= 4 + 3 + 3);
 }
 
+TEST_CASE("trace: however many processes answer, a search keeps the newest 60,000 messages") {
+  auto ask = [](const std::string& process, const std::string&) -> result<json> {
+    json page{{"events", json::array()}};
+    for (std::uint64_t i = 0; i < 10'000; ++i)
+      page["events"].push_back({{"id", std::stoull(process) * 10'000 + i}});
+    return page;
+  };
+  auto found = search_trace({"1", "2", "3", "4", "5", "6", "7"}, {}, ask);
+  CHECK(found.more);
+  REQUIRE(found.events.size() == 60'000);
+  CHECK(found.events.front()["id"] == 20'000);
+}
+
 } // namespace
 } // namespace troupe::program
