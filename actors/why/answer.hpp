@@ -22,8 +22,13 @@ struct answer {
   std::vector<std::string> also;      // other causes beside the first
   std::vector<std::string> ruled_out; // when no cause was found: what it is not
   std::vector<std::string> unread;    // what could not be read: it is not guessed
+  bool cut_short = false;             // a limit was met (limits.hpp): it may be incomplete
 };
 
+/// With at most `most_lines` in each part, each of at most `longest_line` bytes.
+answer shortened(answer a);
+
+/// Each entry is one line, whatever it holds.
 std::string as_text(const answer& a);
 json as_json(const answer& a);
 

@@ -18,6 +18,21 @@ std::string who_takes_out(const std::string& finalizer) {
 
 } // namespace
 
+/// It holds until the actor takes the object up again, or somebody changes it: then it is tried
+/// again, and a new event follows if that fails too.
+std::optional<finding> object_set_aside(const facts& f, const json& o) {
+  const auto* last = event_of(f, o, {"SetAside", "Resumed"});
+  if (last == nullptr || text(*last, {"reason"}) != "SetAside")
+    return std::nullopt;
+  for (const auto& written : list(o, {"metadata", "managedFields"}))
+    if (text(written, {"subresource"}) != "status"
+        && time(written, {"time"}) > time_of_event(*last))
+      return std::nullopt;
+  return finding{.says = "is set aside: " + cut(text(*last, {"message"}), 1000),
+                 .evidence = {told(f, *last)},
+                 .change = {"change it as the message says, or delete it"}};
+}
+
 std::optional<finding> object_held(const facts& f, const json& o) {
   const auto& held = list(o, {"metadata", "finalizers"});
   if (!is_deleted(o) || held.empty())

@@ -31,6 +31,8 @@ std::vector<std::string> unread(const facts& f) {
 
 /// How many letters have to be changed; more than 2 counts as many.
 std::size_t distance(std::string_view a, std::string_view b) {
+  if (a.size() > b.size() + 2 || b.size() > a.size() + 2)
+    return 3;
   std::vector<std::size_t> row(b.size() + 1);
   for (std::size_t j = 0; j < row.size(); ++j)
     row[j] = j;
@@ -92,7 +94,7 @@ void explain_object(const facts& f, const json& o, answer& out) {
   auto of = subject_of_kind(f.about.kind);
   for (auto w : {weight::cause, weight::state})
     for (const auto& row : situations()) {
-      if (row.of != of || row.weight != w || (w == weight::state && !out.situation.empty()))
+      if (!row.is_of(of) || row.weight != w || (w == weight::state && !out.situation.empty()))
         continue;
       auto found = row.tell(f, o);
       if (!found)

@@ -1,6 +1,8 @@
 #include "actors/why/facts.hpp"
 
+#include "actors/why/limits.hpp"
 #include "config/codec/table.hpp"
+#include "config/schema/schema.hpp"
 
 #include <algorithm>
 #include <set>
@@ -12,6 +14,18 @@ bool covers(const read& r, std::string_view plural, std::string_view ns) {
   return r.plural == plural && r.name.empty() && (r.ns.empty() || r.ns == ns);
 }
 
+void hide_values(json& secret) {
+  if (!secret.is_object())
+    return;
+  secret.erase("data");
+  secret.erase("stringData");
+  if (at(secret, {"metadata", "annotations"}).is_object())
+    for (auto& value : secret["metadata"]["annotations"])
+      value = hidden_value;
+}
+
+} // namespace
+
 std::optional<instant> time_of_event(const json& event) {
   if (auto t = time(event, {"series", "lastObservedTime"}))
     return t;
@@ -20,8 +34,6 @@ std::optional<instant> time_of_event(const json& event) {
   auto t = time(event, {"eventTime"});
   return t ? t : time(event, {"metadata", "creationTimestamp"});
 }
-
-} // namespace
 
 std::string escaped(std::string_view text) {
   constexpr std::string_view digits = "0123456789ABCDEF";
@@ -54,17 +66,22 @@ reply reply_of(const read& r, json body) {
   if (!r.name.empty()) {
     if (partial)
       body.erase("kind");
+    if (r.of_secrets())
+      hide_values(body);
     return {.tree = std::move(body), .refused = std::nullopt};
   }
   auto version = text(body, {"apiVersion"});
-  auto items = list(body, {"items"});
-  for (auto& item : items)
+  auto items = list(body, {"items"}).empty() ? json::array() : std::move(body["items"]);
+  for (auto& item : items) {
+    if (r.of_secrets())
+      hide_values(item);
     if (partial) {
       item.erase("kind");
     } else if (of.ends_with("List") && !item.contains("kind")) {
       item["kind"] = of.substr(0, of.size() - 4);
       item["apiVersion"] = version;
     }
+  }
   return {.tree = std::move(items), .refused = std::nullopt};
 }
 
@@ -125,6 +142,33 @@ std::vector<const json*> all(const facts& f, std::string_view plural, std::strin
         if ((ns.empty() || namespace_of(item) == ns)
             && seen.insert(namespace_of(item) + "/" + name_of(item)).second)
           out.push_back(&item);
+  return out;
+}
+
+std::vector<owner_link> owners_of(const facts& f, const json& object) {
+  std::vector<owner_link> out;
+  std::set<const json*> seen{&object};
+  for (const auto* here = &object; here != nullptr && out.size() < most_owners;) {
+    const auto* owner = controller_of(*here);
+    if (owner == nullptr)
+      break;
+    auto version = text(*owner, {"apiVersion"});
+    auto slash = version.find('/');
+    auto group = slash == std::string::npos ? std::string{} : version.substr(0, slash);
+    const auto* r =
+      schema::built_in()->by_kind(group, version.substr(slash + 1), text(*owner, {"kind"}));
+    if (r == nullptr)
+      break;
+    read above{.group = group,
+               .version = std::string{r->version},
+               .plural = std::string{r->plural},
+               .ns = namespace_of(object),
+               .name = text(*owner, {"name"})};
+    here = find(f, above.plural, above.ns, above.name);
+    if (!seen.insert(here).second)
+      break;
+    out.push_back({std::move(above), here});
+  }
   return out;
 }
 

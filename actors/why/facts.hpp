@@ -42,9 +42,11 @@ struct read {
   std::string ns;     // empty: cluster-scoped, or all namespaces
   std::string name;   // empty: a list
   std::string fields; // field selector of a list
+  bool names_only = false; // of a list: the metadata will do
   auto operator<=>(const read&) const = default;
 
-  bool only_metadata() const { return group.empty() && plural == "secrets"; }
+  bool of_secrets() const { return group.empty() && plural == "secrets"; }
+  bool only_metadata() const { return names_only || of_secrets(); }
 };
 /// As a part of a URL.
 std::string escaped(std::string_view text);
@@ -57,7 +59,8 @@ struct reply {
   std::optional<failure> refused;
 };
 
-/// What a GET answered with 200. Items of a list get the kind that the list's own names.
+/// What a GET answered with 200. Items of a list get the kind that the list's own names. Of a
+/// Secret no data is kept, and no value of an annotation: tools copy the whole object into those.
 reply reply_of(const read& r, json body);
 
 /// One recorded message between actors, or an event in their stream (a timer, an election).
@@ -85,6 +88,9 @@ struct facts {
   std::vector<record> records;
 };
 
+/// What stands in for a value of a Secret.
+inline constexpr auto hidden_value = "(hidden)";
+
 /// The object that the question is about; null: it is not there, or could not be read.
 const json* subject_of(const facts& f);
 read read_of(const question& q);
@@ -100,8 +106,18 @@ std::vector<const json*> all(const facts& f, std::string_view plural, std::strin
 /// Whether the list of all in the namespace was read.
 bool knows_all(const facts& f, std::string_view plural, std::string_view ns);
 
+/// The controllers above an object, nearest first. It ends at a kind that is not built in, behind
+/// the first that was not read, before one that it has already, and after `most_owners`.
+struct owner_link {
+  read from;
+  const json* object = nullptr; // null: not read, or not there
+};
+std::vector<owner_link> owners_of(const facts& f, const json& object);
+
 /// The events about an object, newest first.
 std::vector<const json*> events_of(const facts& f, const json& object);
+/// When it happened last.
+std::optional<instant> time_of_event(const json& event);
 /// The newest with one of the reasons; null: none.
 const json* event_of(const facts& f, const json& object,
                      std::initializer_list<std::string_view> reasons);

@@ -113,9 +113,15 @@ answer explain_field(const facts& f, const json& object) {
   auto path = read_field(f.about.field);
   if (!path)
     return {.known = false, .about = named(object), .situation = {}, .says = path.error().message};
-  const auto& value = value_at(object, *path);
+  json secret; // its managed fields tell who wrote what, and are not shown themselves
+  if (read_of(f.about).of_secrets()) {
+    secret = object;
+    secret["metadata"]["managedFields"] = hidden_value;
+  }
+  const auto& shown = secret.is_null() ? object : secret;
+  const auto& value = value_at(shown, *path);
   if (value.is_null() && writers_of(object, *path).empty())
-    return absent(f, object, *path);
+    return absent(f, shown, *path);
   answer out{.about = named(object),
              .situation = "field-written",
              .says =
@@ -126,10 +132,8 @@ answer explain_field(const facts& f, const json& object) {
   auto writers = writers_of(object, here);
   for (const auto& w : writers)
     out.evidence.push_back(line_of(f, object, here, w));
-  for (const auto* owner = controller_of(*at_hand); owner != nullptr;
-       owner = controller_of(*at_hand)) {
-    const auto* above =
-      find(f, lower(text(*owner, {"kind"})) + "s", namespace_of(object), text(*owner, {"name"}));
+  for (const auto& owner : owners_of(f, object)) {
+    const auto* above = owner.object;
     auto from = above == nullptr ? field_path{} : field_of_owner(*at_hand, *above, here);
     if (from.empty())
       break;

@@ -11,32 +11,11 @@ namespace {
 
 constexpr int most_steps = 10; // of a request that timed out: to the disk and the other masters
 constexpr std::string_view plain_json = "application/json";
-constexpr std::string_view metadata_only =
-  "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,"
-  "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
 constexpr std::string_view all_groups =
   "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
-/// All pages of a list.
-result<reply> get_whole(const getter& get, const read& r) {
-  json whole;
-  std::string next;
-  do {
-    OR_RETURN(auto page, get(target_of(r, next), r.only_metadata() ? metadata_only : plain_json));
-    if (page.refused)
-      return page;
-    next = text(page.tree, {"metadata", "continue"});
-    if (whole.is_null())
-      whole = std::move(page.tree);
-    else
-      for (auto& item : page.tree["items"])
-        whole["items"].push_back(std::move(item));
-  } while (r.name.empty() && !next.empty());
-  return reply_of(r, std::move(whole));
-}
-
 /// Kinds that are not built in are those that the API has beside them.
-result<question> question_of(const inquiry& asked, const getter& get) {
+result<question> question_of(const inquiry& asked, reader& api) {
   auto slash = asked.object.find('/');
   if (auto word = asked.object.substr(0, slash); word == "request" || word == "election")
     return question{.what = word == "request" ? matter::request : matter::election,
@@ -47,7 +26,7 @@ result<question> question_of(const inquiry& asked, const getter& get) {
   auto q = among(kinds_of(*schema::built_in()));
   if (q || q.error().reason != reason::not_found)
     return q;
-  OR_RETURN(auto more, get("/apis", all_groups));
+  OR_RETURN(auto more, api.document("/apis", all_groups));
   return more.refused ? q : among(kinds_of(more.tree));
 }
 
@@ -68,8 +47,8 @@ record record_of(const json& e) {
           .path = text(e, {"asked_by", "path"})};
 }
 
-result<void> add_records(facts& f, const getter& get, const std::string& query) {
-  OR_RETURN(auto found, get("/troupe/trace?everywhere=true&" + query, plain_json));
+result<void> add_records(facts& f, reader& api, const std::string& query) {
+  OR_RETURN(auto found, api.document("/troupe/trace?everywhere=true&" + query, plain_json));
   if (found.refused)
     return *found.refused;
   for (const auto& e : list(found.tree, {"events"}))
@@ -77,18 +56,18 @@ result<void> add_records(facts& f, const getter& get, const std::string& query) 
   return {};
 }
 
-result<void> gather_request(facts& f, const getter& get) {
+result<void> gather_request(facts& f, reader& api) {
   if (f.about.name.empty()) {
-    CHECK_RETURN(add_records(f, get, "limit=1&type=requests.refused"));
-    CHECK_RETURN(add_records(f, get, "limit=1&type=requests.slow"));
+    CHECK_RETURN(add_records(f, api, "limit=1&type=requests.refused"));
+    CHECK_RETURN(add_records(f, api, "limit=1&type=requests.slow"));
   } else {
-    CHECK_RETURN(add_records(f, get, "object=requests/" + escaped(f.about.name)));
+    CHECK_RETURN(add_records(f, api, "object=requests/" + escaped(f.about.name)));
   }
   const auto* r = newest_request(f);
   if (r == nullptr)
     return {};
   const auto request = *r;
-  CHECK_RETURN(add_records(f, get,
+  CHECK_RETURN(add_records(f, api,
                            "chain=causes&ids=" + std::to_string(request.id) + "&back-to="
                              + std::to_string(request.enqueued.time_since_epoch().count())));
   if (!request.note.starts_with("504") || request.causes.empty())
@@ -97,38 +76,49 @@ result<void> gather_request(facts& f, const getter& get) {
   auto ids = std::to_string(request.causes.back());
   for (int step = 0; step < most_steps && !ids.empty(); ++step) {
     auto known = f.records.size();
-    CHECK_RETURN(add_records(f, get, "limit=10&caused-by=" + std::exchange(ids, {})));
+    CHECK_RETURN(add_records(f, api, "limit=10&caused-by=" + std::exchange(ids, {})));
     for (; known < f.records.size(); ++known)
       ids += (ids.empty() ? "" : ",") + std::to_string(f.records[known].id);
   }
   return {};
 }
 
-} // namespace
-
-reply read_reply(int http_code, std::string_view body) {
-  auto tree = json::parse(body, nullptr, false);
-  if (http_code < 300 && tree.is_object())
-    return {.tree = std::move(tree)};
-  auto message = text(tree, {"message"});
-  return {.refused = failure{.reason = http_code < 300 ? reason::internal : reason_of(http_code),
-                             .message = message.empty() ? "HTTP code " + std::to_string(http_code)
-                                                        : message}};
-}
-
-result<answer> inquire(const inquiry& asked, const getter& get, instant now) {
-  OR_RETURN(auto about, question_of(asked, get));
-  facts f{.now = now, .about = std::move(about)};
+result<void> gather(facts& f, reader& api) {
   if (f.about.what == matter::request)
-    CHECK_RETURN(gather_request(f, get));
+    CHECK_RETURN(gather_request(f, api));
   if (f.about.what == matter::election)
-    CHECK_RETURN(add_records(f, get, "limit=1000&object=elections/store"));
+    CHECK_RETURN(add_records(f, api, "limit=1000&object=elections/store"));
   for (auto next = wanted(f); !next.empty(); next = wanted(f))
     for (const auto& r : next) {
-      OR_RETURN(auto answered, get_whole(get, r));
+      OR_RETURN(auto answered, api.objects(r));
       f.replies.emplace(r, std::move(answered));
     }
+  return {};
+}
+
+result<answer> answer_in_time(const inquiry& asked, facts& f, reader& api) try {
+  time_limit limit{[&] { return api.is_late(); }};
+  OR_RETURN(f.about, question_of(asked, api));
+  CHECK_RETURN(gather(f, api));
   return explain(f);
+} catch (const out_of_time&) {
+  return answer{.known = false,
+                .about = asked.object,
+                .says = "could not be explained in the time that one question may take",
+                .cut_short = true};
+} catch (const std::exception& e) { // custom objects have any shape
+  return failure{.reason = reason::internal,
+                 .message = "explain " + asked.object + ": " + e.what()};
+}
+
+} // namespace
+
+result<answer> inquire(const inquiry& asked, const source& from, const limits& within) {
+  reader api{from, within};
+  facts f{.now = from.now()};
+  OR_RETURN(auto out, answer_in_time(asked, f, api));
+  out.cut_short = out.cut_short || api.met_limit();
+  return shortened(std::move(out));
 }
 
 } // namespace troupe::why

@@ -2,9 +2,7 @@
 #pragma once
 
 #include "actors/why/answer.hpp"
-#include "actors/why/facts.hpp"
-
-#include <functional>
+#include "actors/why/reader.hpp"
 
 namespace troupe::why {
 
@@ -15,11 +13,8 @@ struct inquiry {
   std::string usual_ns; // the context's, or empty
 };
 
-/// One GET. A failure is of the connection; what the API refuses is in the reply.
-using getter = std::function<result<reply>(const std::string& target, std::string_view accept)>;
-reply read_reply(int http_code, std::string_view body);
-
-/// Fails as `get` does, with bad_request for what is no question, not_found for an unknown kind.
-result<answer> inquire(const inquiry& asked, const getter& get, instant now);
+/// Fails as the source does, with bad_request for what is no question, not_found for an unknown
+/// kind. A limit that is met is no failure: the answer says that it was cut short.
+result<answer> inquire(const inquiry& asked, const source& from, const limits& within);
 
 } // namespace troupe::why

@@ -1,5 +1,6 @@
 #include "actors/why/look.hpp"
 
+#include "actors/why/limits.hpp"
 #include "config/api/object.hpp"
 
 #include <algorithm>
@@ -20,6 +21,7 @@ std::string with_tenth(std::int64_t tenths) {
 } // namespace
 
 const json& at(const json& tree, steps path) {
+  keep_time();
   const auto* here = &tree;
   for (auto key : path) {
     if (!here->is_object())

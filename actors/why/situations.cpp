@@ -8,6 +8,8 @@ namespace {
 constexpr auto state = weight::state;
 
 constexpr std::array rows{
+  situation{subject::every, "object-set-aside", "its controller or its node has given it up", "",
+            object_set_aside},
   // -- pods that go or have gone
   situation{subject::pod, "pod-held", "it is deleted, nothing of it runs, and a finalizer keeps it",
             "no finalizer keeps it", pod_held},
@@ -220,7 +222,7 @@ subject subject_of_kind(const kind& k) {
 
 std::optional<told_finding> first_cause(const facts& f, subject of, const json& object) {
   for (const auto& row : rows)
-    if (row.of == of && row.weight == weight::cause)
+    if (row.is_of(of) && row.weight == weight::cause)
       if (auto found = row.tell(f, object))
         return told_finding{&row, std::move(*found)};
   return std::nullopt;

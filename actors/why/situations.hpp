@@ -21,7 +21,8 @@ enum class subject : std::uint8_t {
   claim,
   volume,
   node,
-  any
+  any,  // of the kinds that have no subject of their own
+  every // of all kinds
 };
 
 /// A function that tells of one situation; nothing, when it does not apply.
@@ -39,6 +40,8 @@ struct situation {
   std::string_view otherwise; // what is ruled out when it does not; empty: not worth a line
   tells* tell;
   why::weight weight = weight::cause;
+
+  bool is_of(subject s) const { return of == s || of == subject::every; }
 };
 
 std::span<const situation> situations();
@@ -83,6 +86,7 @@ tells claim_in_use, claim_lost, claim_class, claim_waits_for_pod, claim_unbound,
 tells node_never_spoke, node_silent, node_not_ready, node_pressure, node_cordoned, node_tainted,
   node_ready;
 // any.cpp
-tells object_held, object_idle, budget_blocks, quota_full, object_condition, object_warned;
+tells object_set_aside, object_held, object_idle, budget_blocks, quota_full, object_condition,
+  object_warned;
 
 } // namespace troupe::why

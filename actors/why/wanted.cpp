@@ -150,25 +150,8 @@ void for_node(const json& o, reads& out) {
 
 /// The controllers above, one a round.
 void for_field(const facts& f, const json& o, reads& out) {
-  const auto* here = &o;
-  for (const auto* owner = controller_of(*here); owner != nullptr; owner = controller_of(*here)) {
-    auto version = text(*owner, {"apiVersion"});
-    auto slash = version.find('/');
-    auto group = slash == std::string::npos ? std::string{} : version.substr(0, slash);
-    const auto* r = schema::built_in()->by_kind(
-      group, version.substr(slash == std::string::npos ? 0 : slash + 1), text(*owner, {"kind"}));
-    if (r == nullptr)
-      return;
-    read above{.group = group,
-               .version = std::string{r->version},
-               .plural = std::string{r->plural},
-               .ns = namespace_of(o),
-               .name = text(*owner, {"name"})};
-    out.push_back(above);
-    here = find(f, above.plural, above.ns, above.name);
-    if (here == nullptr || out.size() > 5)
-      return;
-  }
+  for (auto& above : owners_of(f, o))
+    out.push_back(std::move(above.from));
 }
 
 /// Of an object that is not there: what is like it, and what was said of it.
@@ -177,6 +160,7 @@ void for_missing(const facts& f, reads& out) {
   out.push_back(events_about(q.ns, q.name));
   auto like = read_of(q);
   like.name.clear();
+  like.names_only = true;
   out.push_back(like);
   if (!q.ns.empty())
     out.push_back(one("namespaces", "", q.ns));
@@ -194,6 +178,7 @@ void for_object(const facts& f, const json& o, reads& out) {
   case subject::claim: return for_claim(o, out);
   case subject::node: return for_node(o, out);
   case subject::volume: return;
+  case subject::every:
   case subject::any:
     if (is_deleted(o) && !namespace_of(o).empty())
       out.push_back(all_in("pods", namespace_of(o)));

@@ -35,8 +35,8 @@ public:
     return out;
   }
 
-  /// A failure is of the connection; what the API refuses is in the reply.
-  result<why::reply> ask(const std::string& target, std::string_view accept) {
+  /// A failure is of the connection, or too_large beyond what the client takes at once.
+  result<why::fetched> ask(const std::string& target, std::string_view accept) {
     http::request what{.method = "GET",
                        .target = prefix_ + target,
                        .fields = {{"Accept", std::string{accept}}, {"User-Agent", "troupe-why"}},
@@ -45,7 +45,7 @@ public:
     if (!token_.empty())
       what.fields.add("Authorization", "Bearer " + token_);
     OR_RETURN(auto answer, by_->ask(std::move(what), read_deadline));
-    return why::read_reply(answer.code, answer.body ? *answer.body : std::string_view{});
+    return why::fetched{.http_code = answer.code, .body = answer.body};
   }
 
 private:
@@ -57,18 +57,21 @@ private:
 result<int> run_why(const common_options& common, const why_options& o) {
   OR_RETURN(auto as, own_access(common, o.kubeconfig, o.context));
   OR_RETURN(auto api, reader::open(as));
-  auto get = [&](const std::string& target, std::string_view accept) -> result<why::reply> {
+  auto get = [&](const std::string& target, std::string_view accept,
+                 std::size_t /*most_bytes*/) -> result<why::fetched> {
     auto answered = api.ask(target, accept);
-    for (int again = 0; !answered && again < 2; ++again) // a master died: the next one answers
+    auto broke = [&] { return !answered && answered.error().reason != reason::too_large; };
+    for (int again = 0; broke() && again < 2; ++again) // a master died: the next one answers
       answered = api.ask(target, accept);
-    if (answered)
+    if (!broke())
       return answered;
     return failure{.reason = reason::unavailable,
                    .message = "ask " + as.server + ": " + answered.error().message
                               + "; `troupe status` says whether the cluster runs"};
   };
   why::inquiry asked{.object = o.object, .field = o.field, .ns = o.ns, .usual_ns = as.ns};
-  OR_RETURN(auto a, why::inquire(asked, get, std::chrono::system_clock::now()));
+  auto now = []() -> instant { return std::chrono::system_clock::now(); };
+  OR_RETURN(auto a, why::inquire(asked, {.get = get, .now = now}, why::in_command));
   auto tree = why::as_json(a).dump(2, ' ', false, json::error_handler_t::replace);
   std::cout << (o.format == "json" ? tree + "\n" : why::as_text(a))
             << std::flush;

@@ -67,3 +67,54 @@
       fieldsType: FieldsV1, fieldsV1: {"f:status": {"f:replicas": {}}}}]}
   situation: field-written
   says: [written by deployment-controller 3s ago, it says what deployment-controller has seen]
+- rule: an object owns itself
+  why: replicaset/r
+  field: spec.replicas
+  objects: [{kind: ReplicaSet, name: r, owner: ReplicaSet/r, spec: {replicas: 3}}]
+  situation: field-unowned
+  says: [has spec.replicas 3]
+- rule: its owners own each other
+  why: replicaset/r
+  field: spec.replicas
+  objects:
+  - {kind: ReplicaSet, name: r, owner: ReplicaSet/a, spec: {replicas: 3}}
+  - {kind: ReplicaSet, name: a, owner: ReplicaSet/b, spec: {replicas: 3}}
+  - {kind: ReplicaSet, name: b, owner: ReplicaSet/a, spec: {replicas: 3}}
+  situation: field-unowned
+  says: [has spec.replicas 3]
+- rule: a Secret shows nothing by its annotation
+  why: secret/s
+  field: "metadata.annotations['kubectl.kubernetes.io/last-applied-configuration']"
+  objects:
+  - {kind: Secret, name: s, data: {word: xyzzy}, managedFields: [{manager: xyzzy}],
+      annotations: {kubectl.kubernetes.io/last-applied-configuration: '{"data":{"word":"xyzzy"}}'}}
+  situation: field-unowned
+  says: [secret default/s]
+  never: [xyzzy]
+- rule: a Secret shows nothing by its metadata as a whole
+  why: secret/s
+  field: "metadata"
+  objects:
+  - {kind: Secret, name: s, data: {word: xyzzy}, managedFields: [{manager: xyzzy}],
+      annotations: {kubectl.kubernetes.io/last-applied-configuration: '{"data":{"word":"xyzzy"}}'}}
+  situation: field-unowned
+  says: [secret default/s]
+  never: [xyzzy]
+- rule: a Secret shows nothing by its managed fields
+  why: secret/s
+  field: "metadata.managedFields"
+  objects:
+  - {kind: Secret, name: s, data: {word: xyzzy}, managedFields: [{manager: xyzzy}],
+      annotations: {kubectl.kubernetes.io/last-applied-configuration: '{"data":{"word":"xyzzy"}}'}}
+  situation: field-unowned
+  says: [secret default/s]
+  never: [xyzzy]
+- rule: a Secret shows nothing by its data, if a server sends it
+  why: secret/s
+  field: "data.word"
+  objects:
+  - {kind: Secret, name: s, data: {word: xyzzy}, managedFields: [{manager: xyzzy}],
+      annotations: {kubectl.kubernetes.io/last-applied-configuration: '{"data":{"word":"xyzzy"}}'}}
+  situation: field-absent
+  says: [secret default/s]
+  never: [xyzzy]

@@ -189,3 +189,37 @@
   objects: [{kind: ConfigMap, name: a}]
   situation: ""
   says: ["ruled out:", no event warns of it]
+- rule: a controller has set an object aside
+  why: statefulset/db
+  objects:
+  - {kind: StatefulSet, name: db, generation: 2, spec: {replicas: 500}}
+  - {event: SetAside, about: StatefulSet/db, type: Warning, message: "leader/statefulset: its plan is too large"}
+  situation: object-set-aside
+  says: ["statefulset default/db is set aside: leader/statefulset: its plan is too large"]
+- rule: a node has set a pod aside
+  why: pod/web
+  objects:
+  - {kind: Pod, name: web, spec: {nodeName: n1}}
+  - {kind: Node, name: n1}
+  - {event: Resumed, about: Pod/web, ago: 60}
+  - {event: SetAside, about: Pod/web, type: Warning, message: its worker died three times}
+  situation: object-set-aside
+  says: ["is set aside: its worker died three times"]
+- rule: an object that was set aside is taken up again
+  why: deploy/web
+  objects:
+  - {kind: Deployment, name: web, spec: {paused: true}}
+  - {event: SetAside, about: Deployment/web, type: Warning, ago: 60}
+  - {event: Resumed, about: Deployment/web}
+  situation: workload-paused
+  says: [is paused]
+  never: [set aside]
+- rule: an object was changed after it was set aside
+  why: deploy/web
+  objects:
+  - {kind: Deployment, name: web, spec: {paused: true}, managedFields: [{manager: kubectl-edit,
+      time: "2026-01-01T11:59:30Z"}]}
+  - {event: SetAside, about: Deployment/web, type: Warning, ago: 60}
+  situation: workload-paused
+  says: [is paused]
+  never: [set aside]
