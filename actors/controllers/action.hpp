@@ -7,7 +7,9 @@
 
 #include "config/api/request.hpp"
 
+#include <initializer_list>
 #include <variant>
+#include <vector>
 
 namespace troupe::control {
 
@@ -105,7 +107,55 @@ struct again {
 using action = std::variant<create, patch, replace, remove, remove_all, emit, again>;
 /// Performed in order and ended by the first failure (the key is then planned again); creates and
 /// deletes next to each other may overlap. An emit is sent only when the write before it succeeded.
-using actions = std::vector<action>;
+///
+/// It is bounded, whatever the sizes in an object multiply to: once it is `full`, it takes no more
+/// writes, and the key is planned again when these are done. So a plan must be right when it is cut
+/// after any write, as it must be for a failure; a loop that builds large bodies stops when it is
+/// full.
+class actions {
+public:
+  static constexpr std::size_t most_writes = 2048;
+  /// Of the bodies of all writes; the last may reach beyond it.
+  static constexpr std::size_t most_bytes = std::size_t{4} << 20;
+  /// Further Events are dropped.
+  static constexpr std::size_t most_events = 1024;
+  /// Of an Event's message, in bytes; a longer one is cut.
+  static constexpr std::size_t longest_message = 1024;
+
+  using value_type = action;
+  actions() = default;
+  actions(std::initializer_list<action> all);
+
+  /// Of several `again`, the soonest is kept.
+  void push_back(action a);
+  void append(actions more);
+  /// Drops all from this position on.
+  void cut(std::size_t from);
+
+  bool full() const { return writes_ >= most_writes || bytes_ >= most_bytes; }
+  std::size_t writes() const { return writes_; }
+  std::size_t bytes() const { return bytes_; }
+
+  bool empty() const { return all_.empty(); }
+  std::size_t size() const { return all_.size(); }
+  const action& operator[](std::size_t i) const { return all_[i]; }
+  const action& at(std::size_t i) const { return all_.at(i); }
+  const action& front() const { return all_.front(); }
+  const action& back() const { return all_.back(); }
+  auto begin() const { return all_.begin(); }
+  auto end() const { return all_.end(); }
+  auto begin() { return all_.begin(); }
+  auto end() { return all_.end(); }
+  bool operator==(const actions& other) const;
+
+private:
+  std::vector<action> all_;
+  std::size_t writes_ = 0;
+  std::size_t bytes_ = 0;
+  std::size_t events_ = 0;
+  std::optional<std::size_t> again_at_;
+  bool dropped_ = false; // a write; what is said after it would be untrue
+};
 
 /// What `o` is called when somebody writes about it. `exactly`: only in the state that was seen.
 target at(const resource& of, const api::metadata& meta);

@@ -1,5 +1,5 @@
 #include "actors/controllers/disrupted.hpp"
-#include "actors/controllers/shell/requests.hpp"
+#include "actors/controllers/shell/outbox.hpp"
 #include "actors/controllers/volumes/kinds.hpp"
 #include "actors/kernel/actor.hpp"
 #include "actors/scheduler/scheduler.hpp"
@@ -23,6 +23,7 @@ constexpr std::size_t most_refused = 10'000;   // remembered; beyond it all are 
 struct binder_state {
   binder_state() : random(0) {}
   binder_settings with;
+  control::outbox out;
   std::size_t under_way = 0;
   bool asking = false;
   control::event_book book{4096};
@@ -35,11 +36,10 @@ using pointer = kernel::self_ptr<binder_actor, binder_state>;
 
 void ask_for_more(pointer self);
 
-api::request signed_by(pointer self, const control::action& a) {
-  auto r = *control::request_of(a);
-  r.from = self->state.with.user;
-  r.fence = self->fence();
-  return r;
+/// `bytes`: of the pod that it changes.
+void send(pointer self, const control::action& a, std::size_t bytes,
+          control::outbox::listener then) {
+  self->state.out.send(*control::request_of(a), bytes, std::move(then));
 }
 
 control::target pod_of(const pod_ref& p) {
@@ -50,27 +50,16 @@ control::target pod_of(const pod_ref& p) {
 
 void tell_events(pointer self) {
   auto& s = self->state;
-  static const control::resource events{"", "v1", "events"};
   while (s.events < most_events && !s.said.empty()) {
     auto e = std::move(s.said.front());
     s.said.pop_front();
     const auto& said = s.book.note(e, self->now(), s.random);
-    control::action a = control::create{
-      .of = events,
-      .ns = control::event_namespace(e),
-      .name = said.name,
-      .body = control::event_body(e, s.with.name, said.name, said.first, self->now(), said.count)};
-    if (said.count > 1)
-      a = control::patch{
-        .at = {.of = events, .ns = control::event_namespace(e), .name = said.name},
-        .body =
-          json{{"count", said.count}, {"lastTimestamp", api::format_time(self->now())}}.dump()};
     ++s.events;
-    self->ask(s.with.api, client::call{signed_by(self, a)}, client::call_deadline)
-      .then([self](const result<client::called>&) {
-        --self->state.events;
-        tell_events(self);
-      });
+    s.out.send(control::event_request(e, s.with.name, said, self->now()), 0,
+               [self](const result<client::called>&) {
+                 --self->state.events;
+                 tell_events(self);
+               });
   }
 }
 
@@ -102,8 +91,8 @@ void bind(pointer self, const decision& d) {
                         .body = body.dump(),
                         .subresource = "binding"};
   ++s.under_way;
-  self->ask(s.with.api, client::call{signed_by(self, order)}, client::call_deadline)
-    .then([self, pod = d.pod, node = d.node](const result<client::called>& r) {
+  send(
+    self, order, d.pod.bytes, [self, pod = d.pod, node = d.node](const result<client::called>& r) {
       auto& h = self->state;
       --h.under_way;
       auto failed = r ? control::failure_of(r->answer) : std::optional{r.error()};
@@ -131,27 +120,26 @@ void ask_for_volumes(pointer self, const decision& d, const std::vector<volume_o
   auto& s = self->state;
   for (const auto& order : orders) {
     ++s.under_way;
-    auto request = signed_by(self, patch_for(order, d.node));
-    self->ask(s.with.api, client::call{std::move(request)}, client::call_deadline)
-      .then([self, uid = d.pod.uid](const result<client::called>& r) {
-        --self->state.under_way;
-        if (!r || control::failure_of(r->answer))
-          self->tell(self->state.with.scheduler, unbound{{uid}});
-        ask_for_more(self);
-      });
+    send(self, patch_for(order, d.node), 0,
+         [self, uid = d.pod.uid](const result<client::called>& r) {
+           --self->state.under_way;
+           if (!r || control::failure_of(r->answer))
+             self->tell(self->state.with.scheduler, unbound{{uid}});
+           ask_for_more(self);
+         });
   }
 }
 
 /// `then`: whatever became of it.
-void perform_only(pointer self, const control::action& a, const std::function<void()>& then = {}) {
+void perform_only(pointer self, const pod_ref& p, const control::action& a,
+                  const std::function<void()>& then = {}) {
   ++self->state.under_way;
-  self->ask(self->state.with.api, client::call{signed_by(self, a)}, client::call_deadline)
-    .then([self, then](const result<client::called>&) {
-      --self->state.under_way;
-      if (then)
-        then();
-      ask_for_more(self);
-    });
+  send(self, a, p.bytes, [self, then](const result<client::called>&) {
+    --self->state.under_way;
+    if (then)
+      then();
+    ask_for_more(self);
+  });
 }
 
 /// Says in the pod's status why it waits, once for each reason.
@@ -172,15 +160,16 @@ void tell_status(pointer self, const decision& d) {
   json status{{"conditions", json::array({std::move(condition)})}};
   if (!d.nominated.empty())
     status["nominatedNodeName"] = d.nominated;
-  perform_only(self, control::patch{.at = pod_of(d.pod),
-                                    .body = json{{"status", std::move(status)}}.dump(),
-                                    .subresource = "status",
-                                    .how = api::patch_type::strategic});
+  perform_only(self, d.pod,
+               control::patch{.at = pod_of(d.pod),
+                              .body = json{{"status", std::move(status)}}.dump(),
+                              .subresource = "status",
+                              .how = api::patch_type::strategic});
 }
 
 /// No node is kept for it any more.
 void forget_nomination(pointer self, const pod_ref& p) {
-  perform_only(self,
+  perform_only(self, p,
                control::patch{.at = pod_of(p),
                               .body = json{{"status", {{"nominatedNodeName", nullptr}}}}.dump(),
                               .subresource = "status",
@@ -191,12 +180,12 @@ void forget_nomination(pointer self, const pod_ref& p) {
 void refuse(pointer self, const decision& d) {
   tell_status(self, d);
   for (const auto& v : d.victims) {
-    perform_only(self,
+    perform_only(self, v,
                  control::disrupted(pod_of(v), "PreemptionByScheduler",
                                     self->state.with.name
                                       + ": preempting to accommodate a higher priority pod",
                                     self->now()),
-                 [self, v] { perform_only(self, control::remove{.at = pod_of(v)}); });
+                 [self, v] { perform_only(self, v, control::remove{.at = pod_of(v)}); });
     say(self, v, control::emit::kind::normal, "Preempted",
         "Preempted by pod " + d.pod.uid + " on node " + d.nominated);
   }
@@ -215,6 +204,8 @@ void ask_for_more(pointer self) {
         self->after(retry_after, proceed{});
         return;
       }
+      for (const auto& e : r->events)
+        self->state.out.record(e, self->state.random);
       for (const auto& d : r->all) {
         if (d.volumes_first)
           ask_for_volumes(self, d, *d.volumes_first);
@@ -242,6 +233,8 @@ void start(pointer self) {
 binder_actor::behavior_type behave(pointer self, binder_settings with) {
   self->state.with = std::move(with);
   self->state.random = self->process().random("scheduler/events");
+  const auto& as = self->state.with;
+  self->state.out.open(*self, {as.api, as.user, as.name});
   start(self);
   return {[self](const proceed&) { ask_for_more(self); }};
 }

@@ -255,6 +255,7 @@ std::vector<decision> core::decide(std::size_t most, instant now) {
     auto p = queue_.pop(now);
     if (!p)
       break;
+    in_hand_ = ref(*p);
     if (auto n = pick(*p); n == no_node) {
       out.push_back(refuse(*p, now));
     } else {
@@ -267,6 +268,7 @@ std::vector<decision> core::decide(std::size_t most, instant now) {
       order_volumes(*p, now, out.back());
     }
   }
+  in_hand_.reset();
   if (placed)
     queue_.happened(some_pod_placed, now);
   return out;

@@ -20,6 +20,7 @@ struct pod_ref {
   std::string ns;
   std::string name;
   std::string uid;
+  std::size_t bytes = 0; // of the stored pod; the actor fills it in
   bool operator==(const pod_ref&) const = default;
 };
 
@@ -56,6 +57,7 @@ public:
   void put_namespace(const std::string& name, const api::string_map& labels, instant now);
   /// Also of pods that have a node, ended or are being deleted.
   void put_pod(const views::pod_demand& d, instant now);
+  bool serves(std::string_view scheduler) const { return scheduler == settings_.name; }
   void drop_pod(std::string_view uid, instant now);
   void put_claim(const views::claim& c, instant now);
   void drop_claim(const std::string& ns, const std::string& name);
@@ -71,6 +73,8 @@ public:
 
   /// Decides for at most `most` pods. A pod with a node counts as placed from now on (assumed).
   std::vector<decision> decide(std::size_t most, instant now);
+  /// After `decide` has thrown: the pod that it was deciding for. The core is of no use any more.
+  const std::optional<pod_ref>& in_hand() const { return in_hand_; }
   /// An assumed pod could not be bound.
   void bind_failed(std::string_view uid, instant now);
 
@@ -121,6 +125,7 @@ private:
   budgets budgets_;
   queue queue_;
   random_source random_;
+  std::optional<pod_ref> in_hand_;
   node_id start_ = 0; // where the next sample begins
   std::map<shape_id, kept_candidates> kept_;
   std::list<shape_id> recently_; // used, the latest first

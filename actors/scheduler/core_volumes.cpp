@@ -48,6 +48,7 @@ void core::order_volumes(pod_id p, instant now, decision& out) {
 void core::look_at_awaited(std::size_t most, instant now, std::vector<decision>& out) {
   for (auto at = awaiting_.begin(); at != awaiting_.end() && out.size() < most;) {
     auto one = at++;
+    in_hand_ = ref(one->first);
     const auto& pod = picture_.pod(one->first);
     auto progress = progress_of(picture_, picture_.shape_of(pod.shape), pod.node);
     if (progress == claims_are::ready) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/client/informer.hpp"
+#include "actors/controllers/action.hpp"
 #include "actors/kernel/protocol.hpp"
 #include "actors/scheduler/core.hpp"
 
@@ -20,6 +21,7 @@ struct decide {
 struct decided {
   using local_only = void;
   std::vector<decision> all; // may be empty after a while
+  std::vector<control::emit> events{}; // about objects that are set aside
 };
 /// These could not be bound.
 struct unbound {

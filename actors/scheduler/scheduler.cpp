@@ -1,5 +1,8 @@
 #include "actors/scheduler/scheduler.hpp"
 
+#include "actors/client/steady.hpp"
+#include "actors/controllers/node_terms.hpp"
+#include "actors/controllers/shell/set_aside.hpp"
 #include "actors/kernel/actor.hpp"
 
 #include <array>
@@ -8,6 +11,12 @@ namespace troupe::scheduler {
 namespace {
 
 constexpr duration wait_most = 1s; // a decide is answered after this, decisions or not
+constexpr std::size_t most_host_ports = 16'384; // of one pod: each is compared with those in use
+// The picture keeps the shapes of pods that are gone. It is made anew when large pods have left
+// more bytes behind than both of these allow: the work of that grows with the number of pods.
+constexpr std::size_t large_pod_bytes = std::size_t{32} << 10;
+constexpr std::size_t most_left_bytes = std::size_t{2} << 20;
+constexpr std::size_t most_left_bytes_per_pod = 1024;
 
 enum kind : std::size_t {
   nodes,
@@ -40,6 +49,9 @@ struct scheduler_state {
   instant asked{};
   instant subscribed{};
   std::optional<instant> armed;
+  control::aside_book aside; // by uid
+  bool damaged = false;      // the core threw: it is not used before it is made anew
+  std::size_t left_bytes = 0;
 };
 using pointer = kernel::self_ptr<scheduler_actor, scheduler_state>;
 
@@ -47,10 +59,38 @@ std::string key_of(const api::object& o) { return o.meta.ns + '/' + o.meta.name;
 
 // -- news -----------------------------------------------------------------------
 
+/// Thrown for an object that never reached the core, which is therefore unharmed.
+struct unfit : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
 /// Calls `put` with what the object says, if it can be read.
 template <class View, class F> void read(const api::object& o, F put) {
-  if (auto v = View::from(o))
+  result<View> v = failure{};
+  if (auto why = control::thrown_by([&] { v = View::from(o); }))
+    throw unfit(*why);
+  if (v)
     put(std::move(*v));
+}
+
+/// A pod beyond the limits is not scheduled. If it has a node already, its requests count there.
+void put_within_limits(core& c, views::pod_demand d, instant now) {
+  auto why = control::thrown_by([&] { control::check_pod_terms(d); });
+  if (d.host_ports.size() > most_host_ports)
+    why = "it has " + std::to_string(d.host_ports.size()) + " host ports, and the limit is "
+          + std::to_string(most_host_ports);
+  if (why && d.node.empty() && !d.meta.deleted && c.serves(d.scheduler)) {
+    c.drop_pod(d.meta.uid, now);
+    throw unfit(*why);
+  }
+  if (why) {
+    for (auto* terms :
+         {&d.affinity, &d.anti_affinity, &d.preferred_affinity, &d.preferred_anti_affinity})
+      terms->resize(std::min(terms->size(), control::most_pod_terms));
+    d.spread.clear();
+    d.host_ports.resize(std::min(d.host_ports.size(), most_host_ports));
+  }
+  c.put_pod(d, now);
 }
 
 template <class View> void put_storage(core& c, const api::object& o, instant now) {
@@ -73,7 +113,7 @@ const std::array<source, kinds> sources{{
    [](core& c, const api::object& o, instant) { c.drop_node(o.meta.name); }},
   {"pods", &scheduler_settings::pods,
    [](core& c, const api::object& o, instant now) {
-     read<views::pod_demand>(o, [&](const auto& v) { c.put_pod(v, now); });
+     read<views::pod_demand>(o, [&](auto v) { put_within_limits(c, std::move(v), now); });
    },
    [](core& c, const api::object& o, instant now) { c.drop_pod(o.meta.uid, now); }},
   {"namespaces", &scheduler_settings::namespaces,
@@ -109,12 +149,45 @@ const std::array<source, kinds> sources{{
    }},
 }};
 
+void set_aside(scheduler_state& s, kind of, const api::object& o, const std::string& why) {
+  s.aside.note(o.meta.uid, {"", "", std::string{sources[of].resource}}, &o, why);
+}
+
+/// Hands an object to the core, unless this version of it is set aside.
+void feed(pointer self, kind of, const api::object& o) {
+  auto& s = self->state;
+  if (s.damaged || s.aside.holds(o.meta.uid, o.meta.version))
+    return;
+  try {
+    sources[of].put(*s.core, o, self->now());
+    s.aside.end(o.meta.uid, &o);
+  } catch (const unfit& e) {
+    set_aside(s, of, o, e.what());
+  } catch (const std::exception& e) {
+    set_aside(s, of, o, e.what());
+    s.damaged = true;
+  }
+}
+
+void note_left(scheduler_state& s, kind of, const api::object& was) {
+  if (of == pods && was.body->size() > large_pod_bytes)
+    s.left_bytes += was.body->size();
+}
+
+void withdraw(pointer self, kind of, const api::object& o) {
+  auto& s = self->state;
+  s.aside.end(o.meta.uid, nullptr);
+  note_left(s, of, o);
+  if (!s.damaged && control::thrown_by([&] { sources[of].drop(*s.core, o, self->now()); }))
+    s.damaged = true; // the next core never hears of it
+}
+
 /// Keeps what is known and hands on what differs.
 void take(pointer self, kind of, const client::informed::news& news) {
   auto& s = self->state;
   auto& known = s.all[of].known;
-  auto put = [&](const api::object& o) { sources[of].put(*s.core, o, self->now()); };
-  auto drop = [&](const api::object& o) { sources[of].drop(*s.core, o, self->now()); };
+  auto put = [&](const api::object& o) { feed(self, of, o); };
+  auto drop = [&](const api::object& o) { withdraw(self, of, o); };
   if (news.whole) {
     std::map<std::string, api::object_ptr> now;
     for (const auto& e : news.events)
@@ -139,6 +212,10 @@ void take(pointer self, kind of, const client::informed::news& news) {
     }
     if (at != known.end() && at->second->meta.uid != e.of->meta.uid)
       drop(*at->second);
+    else if (at != known.end()
+             && (at->second->meta.generation != e.of->meta.generation
+                 || at->second->meta.labels != e.of->meta.labels))
+      note_left(s, of, *at->second);
     known[key] = e.of;
     put(*e.of);
   }
@@ -151,17 +228,38 @@ void make_core(pointer self) {
   s.core = std::make_unique<scheduler::core>(std::move(with));
 }
 
-/// The picture has interned much that no longer exists: a fresh one.
-void renew(pointer self) {
+/// A fresh core when the old one threw, or has interned much that no longer exists.
+void renew_if_due(pointer self) {
   auto& s = self->state;
-  make_core(self);
-  for (auto of : {csi_drivers, csi_nodes, capacities, classes, volumes, claims, namespaces, budgets,
-                  nodes, pods})
-    for (const auto& [key, o] : s.all[of].known)
-      sources[of].put(*s.core, *o, self->now());
+  auto most_left = std::max(most_left_bytes, s.all[pods].known.size() * most_left_bytes_per_pod);
+  while (s.damaged || s.left_bytes > most_left || s.core->worn_out()) {
+    s.damaged = false; // if this pass throws again, it has set one more object aside
+    s.left_bytes = 0;
+    make_core(self);
+    for (auto of : {csi_drivers, csi_nodes, capacities, classes, volumes, claims, namespaces,
+                    budgets, nodes, pods})
+      for (const auto& [key, o] : s.all[of].known)
+        feed(self, of, *o);
+  }
 }
 
 // -- decisions ------------------------------------------------------------------
+
+/// None if the core throws: the pod that it had in hand is set aside, and the others are decided
+/// again by the next core.
+std::vector<decision> decisions(pointer self) {
+  auto& s = self->state;
+  try {
+    return s.core->decide(s.most, self->now());
+  } catch (const std::exception& e) {
+    const auto& pod = s.core->in_hand();
+    if (!pod)
+      throw; // no object is to blame
+    set_aside(s, pods, *s.all[pods].known.at(pod->ns + '/' + pod->name), e.what());
+    s.damaged = true;
+    return {};
+  }
+}
 
 void answer_if_any(pointer self) {
   auto& s = self->state;
@@ -169,24 +267,34 @@ void answer_if_any(pointer self) {
     return;
   std::vector<decision> all;
   // Pods would be bound to the wrong nodes by whoever knows only a part.
-  if (std::all_of(s.all.begin(), s.all.end(), [](const followed& f) { return f.whole; }))
-    all = s.core->decide(s.most, self->now());
+  if (!s.damaged && std::ranges::all_of(s.all, &followed::whole))
+    all = decisions(self);
   if (all.empty() && self->now() - s.asked < wait_most)
     return;
   const auto& known = s.all[pods].known;
-  for (const auto& d : all) // it may have waited: for the binder, for a node, for a leader
-    if (auto pod = known.find(d.pod.ns + '/' + d.pod.name); pod != known.end())
+  auto weigh = [&](pod_ref& p) {
+    auto found = known.find(p.ns + '/' + p.name);
+    if (found != known.end())
+      p.bytes = found->second->body->size();
+    return found;
+  };
+  for (auto& d : all) {
+    // It may have waited: for the binder, for a node, for a leader.
+    if (auto pod = weigh(d.pod); pod != known.end())
       kernel::trace::also_caused_by(pod->second->cause);
+    for (auto& victim : d.victims)
+      weigh(victim);
+  }
   auto to = std::move(*s.asker);
   s.asker.reset();
-  to.answer(decided{std::move(all)});
+  to.answer(decided{std::move(all), s.aside.take(client::steady(self))});
 }
 
 void arm(pointer self) {
   auto& s = self->state;
   auto now = self->now();
   auto at = now + wait_most;
-  if (auto next = s.core->next(); next && s.asker)
+  if (auto next = s.core->next(); next && s.asker && !s.damaged)
     at = std::min(at, std::max(*next, now + 1ms));
   if (s.armed && *s.armed <= at) // also one that is due: it waits in the mailbox
     return;
@@ -217,6 +325,8 @@ void subscribe(pointer self) {
 
 reasons_by_node_answer reasons_of(pointer self, const std::string& uid) {
   reasons_by_node_answer out;
+  if (self->state.damaged)
+    return out;
   for (auto& [node, reasons] : self->state.core->why(uid))
     out.nodes.push_back({std::move(node), std::move(reasons)});
   return out;
@@ -224,6 +334,7 @@ reasons_by_node_answer reasons_of(pointer self, const std::string& uid) {
 
 scheduler_actor::behavior_type behave(pointer self, scheduler_settings with) {
   self->state.with = std::move(with);
+  self->state.aside = control::aside_book{self->path()};
   make_core(self);
   subscribe(self);
   arm(self);
@@ -231,6 +342,8 @@ scheduler_actor::behavior_type behave(pointer self, scheduler_settings with) {
     [self](const client::informed& m) { learn(self, *m.what); },
     [self](const begin&) -> kernel::reply<kernel::done> {
       self->state.asker.reset();
+      self->state.aside.repeat();
+      renew_if_due(self);
       self->state.core->forget_assumed(self->now());
       return kernel::done{};
     },
@@ -240,15 +353,15 @@ scheduler_actor::behavior_type behave(pointer self, scheduler_settings with) {
       s.asker = later;
       s.most = m.most;
       s.asked = self->now();
-      if (s.core->worn_out())
-        renew(self);
+      renew_if_due(self);
       answer_if_any(self);
       arm(self);
       return later;
     },
     [self](const unbound& m) {
       for (const auto& uid : m.uids)
-        self->state.core->bind_failed(uid, self->now());
+        if (!self->state.damaged)
+          self->state.core->bind_failed(uid, self->now());
       arm(self);
     },
     [self](const why_not& m) -> kernel::reply<reasons_by_node_answer> {
@@ -260,6 +373,7 @@ scheduler_actor::behavior_type behave(pointer self, scheduler_settings with) {
       self->state.armed.reset();
       if (self->now() - self->state.subscribed >= client::inform_every)
         subscribe(self);
+      renew_if_due(self); // also on a master that does not lead
       answer_if_any(self);
       arm(self);
     },

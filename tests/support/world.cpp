@@ -260,10 +260,10 @@ std::optional<failure> world::on(const control::again& a) {
 
 int settle(world& w, const std::function<control::actions()>& plan, int rounds) {
   for (int i = 0; i < rounds; ++i) {
-    auto orders = plan();
-    std::erase_if(orders, [](const auto& a) {
-      return std::holds_alternative<control::again>(a) || std::holds_alternative<control::emit>(a);
-    });
+    control::actions orders;
+    for (auto& a : plan())
+      if (!std::holds_alternative<control::again>(a) && !std::holds_alternative<control::emit>(a))
+        orders.push_back(std::move(a));
     if (orders.empty())
       return i;
     w.perform(orders);

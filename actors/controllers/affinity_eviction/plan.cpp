@@ -63,6 +63,7 @@ std::optional<views::pod_demand> lasting_rules(const api::object& pod) {
 
 bool holds(const observed& o) {
   const auto& r = o.rules;
+  control::check_pod_terms(r);
   if (r.has_node_terms
       && std::none_of(r.node_terms.begin(), r.node_terms.end(),
                       [&](const auto& t) { return control::node_meets(t, o.node); }))

@@ -6,12 +6,15 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <span>
 
 namespace troupe::autoscaler {
 namespace {
 
 using nlohmann::json;
 using event_kind = control::emit::kind;
+
+constexpr std::size_t most_told = 8; // Events about single metrics, in one round
 
 std::string title_of(const metric& m) {
   if (m.of_resource())
@@ -194,12 +197,20 @@ private:
   std::optional<wish> largest_proposal(const scale& target, const workload& w) {
     std::optional<wish> largest;
     std::vector<remark> failed;
-    for (const auto& m : o_.hpa.metrics) {
+    const auto& all = o_.hpa.metrics;
+    if (all.size() > most_metrics) {
+      failed.push_back({"TooManyMetrics", "only the first " + std::to_string(most_metrics) + " of "
+                                            + std::to_string(all.size())
+                                            + " metrics are read; remove the others"});
+      say(event_kind::warning, failed.back());
+    }
+    for (const auto& m : std::span{all}.first(std::min(all.size(), most_metrics))) {
       auto p = proposal_of(m, target, w);
       status_["currentMetrics"].push_back(p ? status_of(m, *p) : json{{"type", ""}});
       if (!p) {
         failed.push_back({"FailedGet" + m.type + "Metric", failed_to_get(m) + p.error().message});
-        say(event_kind::warning, failed.back());
+        if (failed.size() <= most_told)
+          say(event_kind::warning, failed.back());
       } else if (!largest || p->replicas > largest->replicas) {
         largest = wish{p->replicas, title_of(m)};
       }

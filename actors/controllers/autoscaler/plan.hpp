@@ -9,6 +9,10 @@ namespace troupe::autoscaler {
 
 inline const control::resource autoscalers{"autoscaling", "v2", "horizontalpodautoscalers"};
 
+/// Of one autoscaler's metrics, this many are read. The others count as unreadable: it still adds
+/// replicas, but takes none away.
+inline constexpr std::size_t most_metrics = 128;
+
 using selector_ptr = std::shared_ptr<const api::label_selector>;
 
 struct observed {

@@ -3,7 +3,8 @@
 #include "actors/client/steady.hpp"
 #include "actors/controllers/autoscaler/plan.hpp"
 #include "actors/controllers/registrations.hpp"
-#include "actors/controllers/shell/requests.hpp"
+#include "actors/controllers/shell/outbox.hpp"
+#include "actors/controllers/shell/set_aside.hpp"
 #include "actors/kernel/actor.hpp"
 #include "config/api/peek.hpp"
 #include "config/settings/master.hpp"
@@ -11,6 +12,7 @@
 namespace troupe::autoscaler {
 namespace {
 
+constexpr const char* component = "horizontal-pod-autoscaler";
 constexpr std::size_t most_rounds = 32; // under way at once
 constexpr duration shortest_period = 100ms;
 constexpr duration longest_sleep = 1s;
@@ -39,6 +41,8 @@ struct scaler_state {
   std::size_t rounds = 0;
   control::event_book events{8192};
   random_source random{0};
+  control::outbox out;
+  control::aside_book aside; // by namespace/name
 };
 using pointer = kernel::self_ptr<scaler_actor, scaler_state>;
 
@@ -54,35 +58,47 @@ using round_ptr = std::shared_ptr<round>;
 
 void begin_due(pointer self);
 
-void call(pointer self, api::request what, std::function<void(result<shared_bytes>)> then) {
-  what.from = self->state.with.user;
-  what.fence = self->fence();
-  self->ask(self->state.with.api, client::call{std::move(what)}, client::call_deadline)
-    .then([then = std::move(then)](result<client::called> r) {
-      if (auto why = r ? control::failure_of(r->answer) : r.error())
-        return then(*why);
-      then(r->answer.body ? api::whole_body(r->answer) : share(std::string{}));
-    });
+/// `object_bytes`: as for the outbox.
+void call(pointer self, api::request what, std::size_t object_bytes,
+          std::function<void(result<shared_bytes>)> then) {
+  self->state.out.send(std::move(what), object_bytes,
+                       [then = std::move(then)](result<client::called> r) {
+                         if (auto why = r ? control::failure_of(r->answer) : r.error())
+                           return then(*why);
+                         then(r->answer.body ? api::whole_body(r->answer) : share(std::string{}));
+                       });
+}
+
+void end_round(pointer self, const round& r);
+
+/// One of the writes with which a round ends. `instead`: sent if its object is not there.
+void write_for(pointer self, const round_ptr& r, api::request what, std::size_t object_bytes,
+               std::optional<api::request> instead = {}) {
+  ++r->open;
+  call(self, std::move(what), object_bytes,
+       [self, r, instead = std::move(instead)](const result<shared_bytes>& done) {
+         if (instead && !done && done.error().reason == reason::not_found)
+           write_for(self, r, *instead, 0);
+         if (--r->open > 0)
+           return;
+         end_round(self, *r);
+         begin_due(self);
+       });
 }
 
 /// A warning that comes every round is counted every round, and soon written only now and then.
-void record(pointer self, const control::emit& e) {
+void record(pointer self, const round_ptr& r, const control::emit& e) {
   constexpr std::int64_t repeats = 20;
   const auto& said = self->state.events.note(e, self->now(), self->state.random);
   if (e.what == control::emit::kind::warning && said.count > repeats && said.count % repeats != 0)
     return;
   control::target at{{"", "v1", "events"}, e.about.ns, said.name};
-  auto body = control::event_body(e, "horizontal-pod-autoscaler", said.name, said.first,
-                                  self->now(), said.count);
-  auto create = [self, at, body] {
-    call(self, *control::request_of(control::create{at.of, at.ns, at.name, body}), [](auto) {});
-  };
+  auto body = control::event_body(e, component, said.name, said.first, self->now(), said.count);
+  auto create = *control::request_of(control::create{at.of, at.ns, at.name, body});
   if (said.count == 1)
-    return create();
-  call(self, *control::request_of(control::patch{at, body}), [create](const auto& patched) {
-    if (!patched && patched.error().reason == reason::not_found)
-      create();
-  });
+    write_for(self, r, std::move(create), 0);
+  else
+    write_for(self, r, *control::request_of(control::patch{at, body}), 0, std::move(create));
 }
 
 bool same_spec(const api::object& a, const api::object& b) {
@@ -102,22 +118,15 @@ void end_round(pointer self, const round& r) {
   --s.rounds;
   if (auto f = r.of.lock())
     schedule(s, r.key, *f, r.seen.steady + (same_spec(*f->object, *r.object) ? s.period : 0s));
-  begin_due(self);
 }
 
 /// A write that fails is made up for by the next round.
 void perform(pointer self, const round_ptr& r, const control::actions& todo) {
-  for (const auto& a : todo) {
-    if (const auto* e = std::get_if<control::emit>(&a)) {
-      record(self, *e);
-      continue;
-    }
-    ++r->open;
-    call(self, *control::request_of(a), [self, r](const result<shared_bytes>&) {
-      if (--r->open == 0)
-        end_round(self, *r);
-    });
-  }
+  for (const auto& a : todo)
+    if (const auto* e = std::get_if<control::emit>(&a))
+      record(self, r, *e);
+    else
+      write_for(self, r, *control::request_of(a), r->object->body->size());
   if (r->open == 0)
     end_round(self, *r);
 }
@@ -126,18 +135,30 @@ void go_on(pointer self, const round_ptr& r) {
   auto f = r->of.lock();
   if (!f)
     return end_round(self, *r);
-  auto made = plan(r->seen, r->from);
+  outcome made;
+  auto why = control::thrown_by([&] {
+    if (r->from.answers.empty())
+      r->seen.hpa = view::from(*r->object).value(); // what the API stored is JSON
+    made = plan(r->seen, r->from);
+  });
+  if (why) {
+    self->state.aside.note(r->key, autoscalers, r->object.get(), *why);
+    return end_round(self, *r);
+  }
   if (r->from.wanted.empty()) {
+    self->state.aside.end(r->key, r->object.get());
     f->past = std::move(made.past);
     f->pods = std::move(made.pods);
     return perform(self, r, made.todo);
   }
   r->open = r->from.wanted.size();
   for (auto& [path, what] : std::exchange(r->from.wanted, {}))
-    call(self, std::move(what), [self, r, key = path](result<shared_bytes> answer) {
+    call(self, std::move(what), 0, [self, r, key = path](result<shared_bytes> answer) {
       r->from.answers.emplace(key, std::move(answer));
-      if (--r->open == 0)
-        go_on(self, r);
+      if (--r->open > 0)
+        return;
+      go_on(self, r);
+      begin_due(self); // the round may have ended
     });
 }
 
@@ -148,7 +169,7 @@ void begin_due(pointer self) {
     auto key = s.due.begin()->second;
     const auto& f = s.all.at(key);
     schedule(s, key, *f, std::nullopt);
-    observed seen{.hpa = view::from(*f->object).value(), // what the API stored is JSON
+    observed seen{.hpa = {},
                   .past = f->past,
                   .now = self->now(),
                   .steady = now,
@@ -169,6 +190,7 @@ void note(pointer self, const api::object_ptr& now, const api::object_ptr& befor
       old != s.all.end() && (!now || now->meta.uid != old->second->object->meta.uid)) {
     schedule(s, key, *old->second, std::nullopt);
     s.all.erase(old);
+    s.aside.end(key, nullptr);
   }
   if (!now)
     return;
@@ -204,6 +226,9 @@ void look(pointer self) {
   auto& s = self->state;
   self->tell(s.with.informer(autoscalers), client::inform{self, s.told});
   begin_due(self);
+  if (self->fence())
+    for (const auto& e : s.aside.take(client::steady(self)))
+      s.out.record(e, s.random);
   self->after(s.all.empty() ? client::inform_every : std::min(s.period / 4, longest_sleep), wake{});
 }
 
@@ -212,6 +237,8 @@ scaler_actor::behavior_type behave(pointer self, control::dependencies with) {
   s.with = std::move(with);
   s.period = std::max(s.with.settings->hpa_period, shortest_period);
   s.random = self->process().random(self->path());
+  s.out.open(*self, {s.with.api, s.with.user, component});
+  s.aside = control::aside_book{self->path()};
   look(self);
   return {[self](const client::informed& m) { learn(self, *m.what); },
           [self](const wake&) { look(self); }};

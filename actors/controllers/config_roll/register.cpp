@@ -62,6 +62,11 @@ registration config_roll_controller(const dependencies&) {
           return config_roll::plan_for(c, *what, *user);
     return {};
   };
+  out.subject = [](const std::string& key) -> target {
+    auto [plural, rest] = parts_of(key);
+    auto [ns, name] = parts_of(rest);
+    return {{"apps", "v1", plural}, ns, name};
+  };
   return out;
 }
 

@@ -25,8 +25,7 @@ registration cron_job_controller(const dependencies&) {
     auto cron = workload::view_at<cron_job::view>(c, cron_jobs, key);
     if (!cron)
       return {};
-    auto own = c.owned(jobs.of, cron->meta.uid);
-    std::erase_if(own, [&](const auto& o) { return o->meta.ns != cron->meta.ns; });
+    auto own = c.owned(jobs.of, cron->meta.ns, cron->meta.uid);
     return cron_job::plan({.now = m.now,
                            .cron = *cron,
                            .jobs = workload::views_of<job::view>(c, jobs.of, own),

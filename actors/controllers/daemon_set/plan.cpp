@@ -179,6 +179,8 @@ private:
     random_source random{o_.seed};
     auto prefix = set_.meta.name + '-';
     for (const auto& node : vacant_) {
+      if (by_.full())
+        return;
       auto pod = by_.child(workload::pods, json::parse(set_.tolerant_template),
                            control::random_name(prefix, random));
       pod["metadata"]["generateName"] = prefix;

@@ -13,7 +13,7 @@ void deployments_of(const cache& c, const api::object& set, keys& out) {
     return;
   }
   for (const auto& o : c.in(of::deployments, set.meta.ns))
-    if (auto d = c.view<views::deployment>(of::deployments, o);
+    if (auto d = c.shared_view<views::deployment>(of::deployments, o);
         d && d->selector.matches(set.meta.labels))
       out.insert(key_of(o->meta));
 }
@@ -37,7 +37,7 @@ std::map<std::string, std::int64_t> running_pods(const cache& c,
                                                  const std::vector<views::replica_set>& sets) {
   std::map<std::string, std::int64_t> out;
   for (const auto& s : sets)
-    for (const auto& p : c.owned_views<views::pod>(of::pods, s.meta.uid))
+    for (const auto& p : c.owned_views<views::pod>(of::pods, s.meta.ns, s.meta.uid))
       out[s.meta.uid] += p->ended() ? 0 : 1;
   return out;
 }
@@ -47,7 +47,8 @@ actions plan(const cache& c, const std::string& key, const moment& m) {
   auto d = c.view<views::deployment>(of::deployments, c.get(of::deployments, ns, name));
   if (!d)
     return {};
-  auto sets = c.views<views::replica_set>(of::replica_sets, c.owned(of::replica_sets, d->meta.uid));
+  auto sets =
+    c.views<views::replica_set>(of::replica_sets, c.owned(of::replica_sets, ns, d->meta.uid));
   for (const auto& o : c.orphans(of::replica_sets, ns))
     if (d->selector.matches(o->meta.labels))
       if (auto s = c.view<views::replica_set>(of::replica_sets, o))

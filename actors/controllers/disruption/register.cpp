@@ -13,7 +13,7 @@ using views::disruption_budget;
 /// The budgets of a namespace that `meant` is true of.
 template <class F> void budgets_in(const cache& c, const std::string& ns, F meant, keys& due) {
   for (const auto& o : c.in(budgets, ns))
-    if (auto b = c.view<disruption_budget>(budgets, o); b && meant(*b))
+    if (auto b = c.shared_view<disruption_budget>(budgets, o); b && meant(*b))
       due.insert(key_of(o->meta));
 }
 

@@ -71,8 +71,9 @@ views::endpoint plain(views::endpoint e, bool ready) {
 bool subsets_of(const observed& o, std::vector<subset>& out) {
   std::map<std::vector<views::endpoint_port>, subset> by_ports;
   std::vector<resolved> all;
+  resolver pods{o};
   for (const auto& p : o.pods)
-    if (auto r = resolve(o, p); r && (!p.meta.deleted || o.service.publish_not_ready))
+    if (auto r = pods.resolve(p); r && (!p.meta.deleted || o.service.publish_not_ready))
       all.push_back(std::move(*r));
   std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) {
     return std::pair{!a.endpoint.ready, std::string_view{a.endpoint.address}}
@@ -82,7 +83,7 @@ bool subsets_of(const observed& o, std::vector<subset>& out) {
   if (cut)
     all.resize(per_endpoints);
   for (auto& r : all) {
-    auto& s = by_ports[r.ports];
+    auto& s = by_ports[*r.ports];
     (r.endpoint.ready ? s.ready : s.not_ready).push_back(plain(r.endpoint, r.endpoint.ready));
   }
   for (auto& [ports, s] : by_ports) {

@@ -21,10 +21,13 @@ void add(endpoints_by_ports& to, const views::endpoints::subset& from, bool ipv4
   auto ports = from.ports;
   std::sort(ports.begin(), ports.end());
   std::size_t taken = 0;
+  std::map<std::string, views::endpoint> found;
   for (const auto* list : {&from.ready, &from.not_ready})
     for (const auto& e : *list)
       if ((e.address.find(':') == std::string::npos) == ipv4 && taken++ < per_endpoints)
-        to[ports].emplace(key_of(e), e);
+        found.emplace(key_of(e), e);
+  if (!found.empty())
+    to[ports].merge(found);
 }
 
 } // namespace
@@ -54,7 +57,7 @@ control::actions plan_mirror(const observed_by_hand& o) {
                         .address_type = type,
                         .placeholder = false},
                        std::move(wanted), slices, o.seed + (ipv4 ? 0 : 1));
-    out.insert(out.end(), more.begin(), more.end());
+    out.append(std::move(more));
   }
   return out;
 }

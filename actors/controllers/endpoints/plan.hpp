@@ -32,16 +32,38 @@ struct slice_family {
 using endpoints_by_ports =
   std::map<std::vector<views::endpoint_port>, std::map<std::string, views::endpoint>>; // by key_of
 std::string key_of(const views::endpoint& e);
+/// What the slices of one family may take for the labels and ports that each repeats, in bytes.
+inline constexpr std::size_t most_repeated_bytes = std::size_t{32} << 20;
+/// Throws std::length_error beyond `most_repeated_bytes`.
 [[nodiscard]] control::actions settle(const slice_family& of, endpoints_by_ports wanted,
                                       const std::vector<views::endpoint_slice>& slices,
                                       std::uint64_t seed);
 
-/// The ports of the service as this pod has them, and the pod as an endpoint; nullopt: it has no
-/// address, or has ended.
+/// A pod as an endpoint, with the ports of the service as this pod has them.
 struct resolved {
-  std::vector<views::endpoint_port> ports; // sorted
+  const std::vector<views::endpoint_port>* ports = nullptr; // sorted; they are the resolver's
   views::endpoint endpoint;
 };
-std::optional<resolved> resolve(const observed& o, const views::pod& p);
+
+/// Pods that give the same numbers to the service's named ports share one list of ports.
+class resolver {
+public:
+  /// In all the lists of one service together.
+  static constexpr std::size_t most_ports = 100'000;
+
+  /// `o` must outlive it.
+  explicit resolver(const observed& o);
+  /// Nullopt: the pod has no address or none of the ports, or has ended. Throws std::length_error
+  /// beyond `most_ports`.
+  std::optional<resolved> resolve(const views::pod& p);
+
+private:
+  const std::vector<views::endpoint_port>& ports_of(const views::pod& p);
+
+  using numbers = std::map<std::pair<std::string, std::string>, std::int64_t>; // by name, protocol
+  const observed& o_;
+  std::set<std::string> names_; // that the service's ports refer to
+  std::map<numbers, std::vector<views::endpoint_port>> lists_;
+};
 
 } // namespace troupe::endpoints

@@ -71,7 +71,7 @@ std::optional<endpoints::observed> observe(const cache& c, const std::string& ke
     if (selects(o.service, p->meta.labels))
       if (auto pod = c.view<views::pod>(of::pods, p))
         o.pods.push_back(std::move(*pod));
-  for (const auto& s : c.owned(of::endpoint_slices, o.service.meta.uid))
+  for (const auto& s : c.owned(of::endpoint_slices, ns, o.service.meta.uid))
     if (is_managed_by(*s, endpoints::manager))
       if (auto slice = c.view<views::endpoint_slice>(of::endpoint_slices, s))
         o.slices.push_back(std::move(*slice));
@@ -147,7 +147,7 @@ registration endpoint_slice_mirroring_controller(const dependencies&) {
       .service = c.view<views::service>(of::services, c.get(of::services, ns, name)),
       .endpoints = c.view<views::endpoints>(of::endpoints, c.get(of::endpoints, ns, name))};
     if (o.endpoints)
-      for (const auto& s : c.owned(of::endpoint_slices, o.endpoints->meta.uid))
+      for (const auto& s : c.owned(of::endpoint_slices, ns, o.endpoints->meta.uid))
         if (is_managed_by(*s, endpoints::mirror))
           if (auto slice = c.view<views::endpoint_slice>(of::endpoint_slices, s))
             o.slices.push_back(std::move(*slice));

@@ -1,18 +1,10 @@
 #include "actors/controllers/endpoints/plan.hpp"
 
 #include <algorithm>
+#include <stdexcept>
 
 namespace troupe::endpoints {
 namespace {
-
-std::optional<std::int64_t> target_of(const views::service_port& port, const views::pod& p) {
-  if (port.target_name.empty())
-    return port.target;
-  for (const auto& c : p.ports)
-    if (c.name == port.target_name && c.protocol == port.protocol)
-      return c.port;
-  return std::nullopt;
-}
 
 /// trafficDistribution: whom a ready endpoint is meant for first.
 void prefer_near(std::string_view distribution, views::endpoint& e) {
@@ -30,15 +22,48 @@ bool concerns_us(const views::service& s) {
   return s.type != "ExternalName" && !s.selector.empty();
 }
 
-std::optional<resolved> resolve(const observed& o, const views::pod& p) {
+resolver::resolver(const observed& o) : o_(o) {
+  for (const auto& port : o.service.ports)
+    if (!port.target_name.empty())
+      names_.insert(port.target_name);
+}
+
+const std::vector<views::endpoint_port>& resolver::ports_of(const views::pod& p) {
+  numbers given;
+  for (const auto& c : p.ports)
+    if (names_.contains(c.name))
+      given.try_emplace({c.name, c.protocol}, c.port);
+  auto [known, fresh] = lists_.try_emplace(std::move(given));
+  auto& out = known->second;
+  if (!fresh)
+    return out;
+  const auto& all = o_.service.ports;
+  if (lists_.size() * all.size() > most_ports)
+    throw std::length_error("its " + std::to_string(all.size()) + " ports resolve in "
+                            + std::to_string(lists_.size())
+                            + " different ways on its pods, and the limit is "
+                            + std::to_string(most_ports) + " ports in all");
+  for (const auto& port : all) {
+    auto named = known->first.find({port.target_name, port.protocol});
+    if (port.target_name.empty() || named != known->first.end())
+      out.push_back({.name = port.name,
+                     .protocol = port.protocol,
+                     .port = port.target_name.empty() ? port.target : named->second,
+                     .app_protocol = port.app_protocol});
+  }
+  std::sort(out.begin(), out.end());
+  return out;
+}
+
+std::optional<resolved> resolver::resolve(const views::pod& p) {
   if (p.ip.empty() || p.ended())
     return std::nullopt;
-  const auto& s = o.service;
-  bool suspect = !p.node.empty() && o.suspects.contains(p.node);
+  const auto& s = o_.service;
+  bool suspect = !p.node.empty() && o_.suspects.contains(p.node);
   bool serving = p.ready() && !suspect;
   bool terminating = p.meta.deleted.has_value();
   resolved out{
-    .ports = {},
+    .ports = &ports_of(p),
     .endpoint = {.address = p.ip,
                  .ready = (s.publish_not_ready && !suspect) || (serving && !terminating),
                  .serving = serving,
@@ -49,18 +74,11 @@ std::optional<resolved> resolve(const observed& o, const views::pod& p) {
                  .zone = {},
                  .for_zones = {},
                  .for_nodes = {}}};
-  if (auto zone = o.zones.find(p.node); zone != o.zones.end())
+  if (auto zone = o_.zones.find(p.node); zone != o_.zones.end())
     out.endpoint.zone = zone->second;
   prefer_near(s.distribution, out.endpoint);
-  for (const auto& port : s.ports)
-    if (auto target = target_of(port, p))
-      out.ports.push_back({.name = port.name,
-                           .protocol = port.protocol,
-                           .port = *target,
-                           .app_protocol = port.app_protocol});
-  if (out.ports.empty() && !s.ports.empty())
+  if (out.ports->empty() && !s.ports.empty())
     return std::nullopt; // none of the named ports is there
-  std::sort(out.ports.begin(), out.ports.end());
   return out;
 }
 

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <stdexcept>
 
 namespace troupe::endpoints {
 namespace {
@@ -141,6 +142,24 @@ void keep_out(const observed& o, std::map<std::string, views::endpoint>& endpoin
         at->second.ready = at->second.serving = false;
 }
 
+void check_repeated(const slice_family& of, const endpoints_by_ports& wanted) {
+  constexpr std::size_t port_bytes = 48; // as JSON, but for its texts
+  std::size_t labels = 0;
+  for (const auto& [key, value] : of.labels)
+    labels += key.size() + value.size();
+  std::size_t sum = 0;
+  for (const auto& [port_set, endpoints] : wanted) {
+    auto each = labels;
+    for (const auto& p : port_set)
+      each += port_bytes + p.name.size() + p.app_protocol.size();
+    sum += each * (endpoints.size() / per_slice + 1);
+  }
+  if (sum > most_repeated_bytes)
+    throw std::length_error("its labels and ports, repeated in each EndpointSlice, would take "
+                            + std::to_string(sum >> 20) + " MiB, and the limit is "
+                            + std::to_string(most_repeated_bytes >> 20) + " MiB");
+}
+
 } // namespace
 
 std::string key_of(const views::endpoint& e) {
@@ -152,6 +171,7 @@ control::actions settle(const slice_family& of, endpoints_by_ports wanted,
   control::actions out;
   if (wanted.empty() && of.placeholder)
     wanted[{}]; // consumers tell "none" from "unknown"
+  check_repeated(of, wanted);
   std::map<ports, group> groups;
   for (const auto& s : slices) {
     auto sorted = s.ports;
@@ -168,7 +188,7 @@ control::actions settle(const slice_family& of, endpoints_by_ports wanted,
     auto drafts = groups[port_set].settle(std::move(endpoints));
     if (empty && drafts.empty())
       drafts.push_back({});
-    for (std::size_t i = 0; i < drafts.size(); ++i) {
+    for (std::size_t i = 0; i < drafts.size() && !out.full(); ++i) {
       auto& d = drafts[i];
       bool placeholder = empty && i == 0;
       if (d.was == nullptr) {
@@ -188,7 +208,7 @@ control::actions settle(const slice_family& of, endpoints_by_ports wanted,
       }
     }
   }
-  out.insert(out.end(), removed.begin(), removed.end());
+  out.append(std::move(removed));
   return out;
 }
 
@@ -196,9 +216,10 @@ control::actions plan_slices(const observed& o) {
   if (!concerns_us(o.service) || o.service.meta.deleted)
     return {};
   endpoints_by_ports wanted;
+  resolver pods{o};
   for (const auto& p : o.pods)
-    if (auto r = resolve(o, p))
-      wanted[r->ports].emplace(p.meta.uid, r->endpoint);
+    if (auto r = pods.resolve(p))
+      wanted[*r->ports].emplace(p.meta.uid, r->endpoint);
   if (o.suspended)
     for (auto& [port_set, endpoints] : wanted)
       keep_out(o, endpoints);

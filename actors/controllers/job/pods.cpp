@@ -118,11 +118,13 @@ void start(const observed& o, const ledger& books, std::int64_t count, workload:
     return pod;
   };
   if (!o.job.indexed) {
-    for (std::int64_t i = 0; i < count; ++i)
+    for (std::int64_t i = 0; i < count && !by.full(); ++i)
       by.create_pod(pod_with("-"));
     return;
   }
   for (auto index : open_indexes(o, books, count, by)) {
+    if (by.full())
+      return;
     auto pod = pod_with('-' + std::to_string(index) + '-');
     give_index(o.job, books, index, pod);
     by.create_pod(pod);

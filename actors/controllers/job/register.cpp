@@ -78,10 +78,10 @@ void add_if_stray(const control::cache& c, const api::object_ptr& pod, control::
 /// A Job that has finished or is gone counts no more.
 void job_changed(const control::cache& c, const api::object_ptr& now, const api::object_ptr& before,
                  control::keys& due) {
-  const auto& uid = (before ? before : now)->meta.uid;
+  const auto& meta = (before ? before : now)->meta;
   auto seen = c.shared_view<view>(workload::jobs.of, now);
-  if (!seen || seen->meta.uid != uid || seen->finished() != nullptr)
-    for (const auto& pod : c.owned(workload::pods.of, uid))
+  if (!seen || seen->meta.uid != meta.uid || seen->finished() != nullptr)
+    for (const auto& pod : c.owned(workload::pods.of, meta.ns, meta.uid))
       add_if_stray(c, pod, due);
 }
 
@@ -124,6 +124,12 @@ registration job_controller(const dependencies&) {
     return job::plan(o);
   };
   out.counts = workload::selected_pods<job::view>(workload::jobs);
+  out.subject = [](const std::string& key) -> target {
+    auto stray = key.starts_with(job::stray_mark);
+    auto [ns, name] = parts_of(key.substr(stray ? job::stray_mark.size() : 0));
+    return {stray ? of::pods : workload::jobs.of, ns, name};
+  };
+  out.finalizer = job::tracking_finalizer;
   return out;
 }
 

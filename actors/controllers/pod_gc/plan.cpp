@@ -7,8 +7,10 @@
 namespace troupe::pod_gc {
 namespace {
 
-control::remove at_once(const views::pod& p) {
-  return {.at = control::at(control::of::pods, p.meta), .grace = 0};
+/// A pod that has no grace left waits only for its finalizers: deleting it again changes nothing.
+void remove_at_once(const views::pod& p, control::actions& out) {
+  if (!p.meta.deleted || p.meta.grace != 0)
+    out.push_back(control::remove{.at = control::at(control::of::pods, p.meta), .grace = 0});
 }
 
 } // namespace
@@ -21,14 +23,14 @@ control::actions plan(const observed& o) {
       if (!p.ended())
         out.push_back(control::disrupted(control::at(control::of::pods, p.meta), "DeletionByPodGC",
                                          "PodGC: node no longer exists", o.now, "Failed"));
-      out.push_back(at_once(p));
+      remove_at_once(p, out);
     } else if (p.meta.deleted && o.off_nodes.contains(p.node)) {
       if (!p.ended())
         out.push_back(control::disrupted(control::at(control::of::pods, p.meta), "DeletionByPodGC",
                                          "PodGC: node is out of service", o.now, "Failed"));
-      out.push_back(at_once(p));
+      remove_at_once(p, out);
     } else if (p.node.empty() && p.meta.deleted) {
-      out.push_back(at_once(p)); // no kubelet will ever confirm it
+      remove_at_once(p, out); // no kubelet will ever confirm it
     } else if (p.ended() && !p.meta.deleted) {
       ended.push_back(&p);
     }
@@ -45,7 +47,7 @@ control::actions plan(const observed& o) {
   std::sort(ended.begin(), ended.end(),
             [&](const auto* a, const auto* b) { return age(a) < age(b); });
   for (std::int64_t i = 0; i < excess; ++i)
-    out.push_back(at_once(*ended[static_cast<std::size_t>(i)]));
+    remove_at_once(*ended[static_cast<std::size_t>(i)], out);
   return out;
 }
 

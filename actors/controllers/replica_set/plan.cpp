@@ -90,7 +90,7 @@ std::string pod_body(const observed& o, const json& pod_template, const std::str
 void create(const observed& o, std::int64_t count, actions& out) {
   auto pod_template = json::parse(o.set.pod_template);
   random_source random{o.seed};
-  for (std::int64_t i = 0; i < std::min(count, burst); ++i) {
+  for (std::int64_t i = 0; i < std::min(count, burst) && !out.full(); ++i) {
     auto name = control::random_name(o.set.meta.name + "-", random);
     out.push_back(control::create{.of = control::of::pods,
                                   .ns = o.set.meta.ns,
@@ -259,7 +259,11 @@ control::actions plan(const observed& o) {
   // The status is that of before: `replicas` at an observedGeneration is what there was when the
   // generation was first acted on, so spec and status together bound the pods from above.
   // A new set's first pods do not wait for it: without an observedGeneration it bounds nothing.
-  bool is_new = o.set.status.observed_generation == 0 && !o.trouble && !o.set.meta.deleted;
+  // But they must leave it room in the plan.
+  constexpr std::int64_t beside_template = 2048; // bytes of a pod, at most
+  bool fits = std::min(missing, burst) * (std::ssize(o.set.pod_template) + beside_template)
+              < static_cast<std::int64_t>(actions::most_bytes);
+  bool is_new = o.set.status.observed_generation == 0 && fits && !o.trouble && !o.set.meta.deleted;
   if (!is_new)
     report(o, now, out);
   if (o.set.meta.deleted)

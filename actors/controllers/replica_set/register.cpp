@@ -17,7 +17,7 @@ void sets_of(const cache& c, const resource& sets, const std::string& kind, cons
     return;
   }
   for (const auto& o : c.in(sets, pod.meta.ns))
-    if (auto set = c.view<views::replica_set>(sets, o);
+    if (auto set = c.shared_view<views::replica_set>(sets, o);
         set && set->selector.matches(pod.meta.labels))
       out.insert(key_of(o->meta));
 }
@@ -30,8 +30,8 @@ std::map<std::string, std::int64_t> related_on_nodes(const cache& c, const resou
   const auto* owner = set.meta.controller();
   if (!owner)
     return out;
-  for (const auto& other : c.owned(sets, owner->uid))
-    for (const auto& pod : c.owned_views<views::pod>(of::pods, other->meta.uid))
+  for (const auto& other : c.owned(sets, set.meta.ns, owner->uid))
+    for (const auto& pod : c.owned_views<views::pod>(of::pods, set.meta.ns, other->meta.uid))
       if (pod->active())
         ++out[pod->node];
   return out;
@@ -56,7 +56,7 @@ registration controller(const resource& sets, replica_set::flavour as, std::stri
     auto set = c.view<views::replica_set>(sets, c.get(sets, ns, object_name));
     if (!set)
       return {};
-    auto pods = c.owned_views<views::pod>(of::pods, set->meta.uid);
+    auto pods = c.owned_views<views::pod>(of::pods, ns, set->meta.uid);
     for (const auto& o : c.orphans(of::pods, ns))
       if (set->selector.matches(o->meta.labels))
         if (auto pod = c.shared_view<views::pod>(of::pods, o))

@@ -1,5 +1,6 @@
 #include "actors/controllers/shell/cache.hpp"
 
+#include "actors/controllers/shell/set_aside.hpp"
 #include "config/api/peek.hpp"
 
 #include <algorithm>
@@ -40,7 +41,10 @@ void cache::file(groups& by, const std::string& under, std::string_view key, con
 
 void cache::index(kind& k, std::string_view key, const api::object& o, const entry* e) {
   const auto* owner = o.meta.controller();
-  file(owner == nullptr ? k.orphans : k.owned, owner == nullptr ? o.meta.ns : owner->uid, key, e);
+  if (owner == nullptr)
+    file(k.orphans, o.meta.ns, key, e);
+  else
+    file(k.owned, key_of(o.meta.ns, owner->uid), key, e);
 }
 
 void cache::bind(const kind& k, std::string_view key, const api::object& o, const entry* e) {
@@ -59,6 +63,8 @@ void cache::put(const resource& of, const api::object_ptr& o, const change& tell
     return; // told again
   auto before = std::exchange(e.object, o);
   e.view = nullptr;
+  if (auto read = std::exchange(e.read_by, nullptr); e.threw)
+    memo_of(of, e, read); // whether it is still unreadable is known at once
   auto moves = before && !same_controller(*before, *o);
   if (moves)
     index(k->second, key, *before, nullptr);
@@ -176,12 +182,34 @@ std::vector<api::object_ptr> cache::objects_of(const group& some) {
   return out;
 }
 
-std::vector<api::object_ptr> cache::owned(const resource& of, const std::string& uid) const {
-  return objects_of(members(of, &kind::owned, uid));
+std::vector<api::object_ptr> cache::owned(const resource& of, const std::string& ns,
+                                          const std::string& uid) const {
+  return objects_of(members(of, &kind::owned, key_of(ns, uid)));
 }
 
 std::vector<api::object_ptr> cache::orphans(const resource& of, const std::string& ns) const {
   return objects_of(members(of, &kind::orphans, ns));
+}
+
+const cache::memo_ptr& cache::memo_of(const resource& of, const entry& e, reader read) const {
+  if (std::exchange(e.read_by, read) == read)
+    return e.view;
+  e.view = nullptr;
+  auto why = thrown_by([&] { e.view = read(*e.object); });
+  e.threw = why.has_value();
+  if (why)
+    faults_.push_back({of, e.object, std::move(*why)});
+  return e.view;
+}
+
+cache::memo_ptr cache::memo_of(const resource& of, const api::object_ptr& o, reader read) const {
+  if (!o)
+    return nullptr;
+  if (const auto* known = entry_of(of, *o))
+    return memo_of(of, *known, read);
+  memo_ptr out; // of an earlier version, whose fault is of no interest any more
+  thrown_by([&] { out = read(*o); });
+  return out;
 }
 
 const cache::entry* cache::entry_of(const resource& of, const api::object& o) const {

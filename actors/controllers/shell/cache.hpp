@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <utility>
 
 namespace troupe::control {
 
@@ -38,8 +39,9 @@ public:
   api::object_ptr get(const resource& of, const std::string& ns, const std::string& name) const;
   std::vector<api::object_ptr> all(const resource& of) const;
   std::vector<api::object_ptr> in(const resource& of, const std::string& ns) const;
-  /// Controlled by the owner with this uid.
-  std::vector<api::object_ptr> owned(const resource& of, const std::string& uid) const;
+  /// Controlled by this owner. A reference from another namespace counts for nothing.
+  std::vector<api::object_ptr> owned(const resource& of, const std::string& ns,
+                                     const std::string& uid) const;
   /// Controlled by nobody: who might be adopted.
   std::vector<api::object_ptr> orphans(const resource& of, const std::string& ns) const;
   /// Bound to this node, which is not empty.
@@ -48,19 +50,16 @@ public:
   /// The view of one object; null: there is none, or it is unreadable.
   template <class View>
   std::shared_ptr<const View> shared_view(const resource& of, const api::object_ptr& o) const {
-    if (!o)
-      return nullptr;
-    const auto* known = entry_of(of, *o);
-    return known != nullptr ? view_of<View>(*known) : view_of<View>({.object = o});
+    return std::static_pointer_cast<const View>(memo_of(of, o, read_as<View>));
   }
-  /// The readable views of all that the owner with this uid controls.
+  /// The readable views of all that this owner controls.
   template <class View>
-  std::vector<std::shared_ptr<const View>> owned_views(const resource& of,
+  std::vector<std::shared_ptr<const View>> owned_views(const resource& of, const std::string& ns,
                                                        const std::string& uid) const {
     std::vector<std::shared_ptr<const View>> out;
-    for (const auto& [key, e] : members(of, &kind::owned, uid))
-      if (auto v = view_of<View>(*e))
-        out.push_back(std::move(v));
+    for (const auto& [key, e] : members(of, &kind::owned, ns + '/' + uid))
+      if (const auto& v = memo_of(of, *e, read_as<View>))
+        out.push_back(std::static_pointer_cast<const View>(v));
     return out;
   }
   /// A copy of it.
@@ -79,28 +78,44 @@ public:
     return out;
   }
 
+  /// An object whose view threw an exception; it counts as unreadable until it changes.
+  struct fault {
+    resource of;
+    api::object_ptr object;
+    std::string why;
+  };
+  /// Those that were met since the last call.
+  std::vector<fault> take_faults() { return std::exchange(faults_, {}); }
+
 private:
-  using memo_ptr = std::shared_ptr<const void>; // of one View type per kind
+  using memo_ptr = std::shared_ptr<const void>;
+  /// Makes a view of one type. A memo is handed only to a caller that names the reader that made
+  /// it, so it is never taken for another type.
+  using reader = memo_ptr (*)(const api::object&);
   struct entry {
     api::object_ptr object;
-    mutable memo_ptr view;
+    mutable memo_ptr view{};
+    mutable reader read_by = nullptr; // null: not read yet
+    mutable bool threw = false;
   };
   using group = std::map<std::string_view, const entry*>; // some of a kind's objects
   using groups = std::map<std::string, group>;
   struct kind {
     bool told = false;
     std::map<std::string, entry> objects; // "namespace/name"
-    groups owned;                         // by controller's uid
+    groups owned;                         // by "namespace/controller's uid"
     groups orphans;                       // by namespace
     mutable std::optional<groups> bound;  // pods by node, from the first question on
   };
 
-  template <class View> static std::shared_ptr<const View> view_of(const entry& e) {
-    if (!e.view)
-      if (auto parsed = View::from(*e.object))
-        e.view = std::make_shared<const View>(std::move(*parsed));
-    return std::static_pointer_cast<const View>(e.view);
+  template <class View> static memo_ptr read_as(const api::object& o) {
+    auto parsed = View::from(o);
+    if (!parsed)
+      return nullptr;
+    return std::make_shared<const View>(std::move(*parsed));
   }
+  const memo_ptr& memo_of(const resource& of, const entry& e, reader read) const;
+  memo_ptr memo_of(const resource& of, const api::object_ptr& o, reader read) const;
   /// Null: `o` is not the version that is held.
   const entry* entry_of(const resource& of, const api::object& o) const;
   /// Enters `e` into the group of `o`; null: takes `key` out of it.
@@ -112,6 +127,7 @@ private:
   static std::vector<api::object_ptr> objects_of(const group& some);
 
   std::map<resource, kind> kinds_;
+  mutable std::vector<fault> faults_;
 };
 
 inline std::string key_of(const std::string& ns, const std::string& name) {

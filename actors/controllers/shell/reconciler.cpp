@@ -2,14 +2,15 @@
 
 #include "actors/client/steady.hpp"
 #include "actors/controllers/expectations.hpp"
-#include "actors/controllers/shell/event_budget.hpp"
+#include "actors/controllers/shell/backlog.hpp"
+#include "actors/controllers/shell/outbox.hpp"
 #include "actors/controllers/shell/questions.hpp"
 #include "actors/controllers/shell/recount.hpp"
 #include "actors/controllers/shell/requests.hpp"
+#include "actors/controllers/shell/set_aside.hpp"
+#include "actors/controllers/shell/subject.hpp"
 #include "actors/controllers/shell/work_queue.hpp"
 #include "actors/kernel/actor.hpp"
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 
@@ -19,11 +20,12 @@ namespace {
 constexpr duration after_doubt = 5s;     // before a key whose write's outcome is unknown is planned
 constexpr duration when_behind = 20ms;   // before the cache is compared with the API again
 constexpr duration look_at_least = 1s;   // for parked keys whose patience may have ended
-constexpr std::size_t most_events = 256; // under way; what is said beyond them is not recorded
 constexpr duration turn = 10ms; // of planning; then the other actors of this thread have theirs
 constexpr duration long_plan = 2ms; // after one, its key lets news gather
 constexpr duration longest_gathering = 250ms;
 constexpr duration after_creating = 25ms; // what is new changes several times in a row
+constexpr duration longest_rest = 2s;     // after writes that were refused, or very large
+constexpr duration aside_for = 5min;      // unless something changes: memory may have been short
 
 /// One write with what is said of it.
 struct step {
@@ -37,7 +39,11 @@ struct performance {
   std::vector<step> steps;
   std::size_t next = 0;
   std::size_t under_way = 0;
+  std::size_t in_a_row = 0; // overlapping writes that succeeded
+  bool large = false;       // one write alone filled the outbox
+  instant began{};
   std::optional<failure> failed;
+  std::optional<failure> held_back; // why the plan was cut: it fails after its last step
   cause_id planned = kernel::trace::current_cause();
 };
 using performance_ptr = std::shared_ptr<performance>;
@@ -48,8 +54,9 @@ struct reconciler_state {
   cache known;
   expectations awaited;
   work_queue queue;
-  event_book book;
-  event_budget budget;
+  outbox out;
+  backlog pending;
+  aside_book aside; // objects by uid; keys, after a "/", whose plan threw
   random_source random;
   std::map<resource, revision> told;
   std::map<std::string, failure> trouble; // by key
@@ -59,7 +66,6 @@ struct reconciler_state {
   registration::more_reads more; // what it reads besides the registration's own
   std::map<std::string, instant> gathers; // by key: not planned before
   std::size_t performing = 0;
-  std::size_t events = 0;
   // Times of the steady clock, as all that is measured here: the time of day may jump.
   instant subscribed{};
   instant ticked{};
@@ -97,13 +103,6 @@ bool tells(const failure& f) {
   }
 }
 
-api::request signed_by(pointer self, api::request r) {
-  r.from = self->state.with.user;
-  r.fence = self->fence();
-  r.options.field_manager = self->state.with.what.component;
-  return r;
-}
-
 void arm(pointer self) {
   auto& s = self->state;
   auto now = steady(self);
@@ -111,7 +110,7 @@ void arm(pointer self) {
   if (s.with.what.tick)
     at = std::min(at, now + std::max<duration>(s.with.what.every, 1ms));
   // What waits for room goes on when a performance ends.
-  if (auto next = s.queue.next_at(); next && s.performing < s.with.at_once && s.known.complete())
+  if (auto next = s.queue.next_at(); next && s.performing <= s.with.at_once && s.known.complete())
     at = std::min(at, std::max(*next, now + 1ms));
   if (s.armed && *s.armed <= at) // also one that is due: it waits in the mailbox
     return;
@@ -119,25 +118,25 @@ void arm(pointer self) {
   self->after(at - now, look_again{at});
 }
 
-// -- events ---------------------------------------------------------------------
+// -- setting aside --------------------------------------------------------------
 
-void record(pointer self, const emit& e) {
-  auto& s = self->state;
-  if (s.events >= most_events || !s.budget.admits(e, steady(self)))
-    return;
-  ++s.events;
-  const auto& said = s.book.note(e, self->now(), s.random);
-  auto body = event_body(e, s.with.what.component, said.name, said.first, self->now(), said.count);
-  static const resource events{"", "v1", "events"};
-  action a = create{.of = events, .ns = event_namespace(e), .name = said.name, .body = body};
-  if (said.count > 1) {
-    auto tree = nlohmann::json::parse(body);
-    nlohmann::json change{{"count", tree["count"]}, {"lastTimestamp", tree["lastTimestamp"]}};
-    a = patch{.at = {.of = events, .ns = event_namespace(e), .name = said.name},
-              .body = change.dump()};
-  }
-  self->ask(s.with.api, client::call{signed_by(self, *request_of(a))}, client::call_deadline)
-    .then([self](const result<client::called>&) { --self->state.events; });
+void note_plan_fault(reconciler_state& s, const std::string& key, const std::string& why) {
+  auto who = subject_of(s.with.what, s.known, key);
+  s.aside.note('/' + key, who.of, who.object.get(), why);
+}
+
+void note_object_fault(reconciler_state& s, const cache::fault& f) {
+  s.aside.note(f.object->meta.uid, f.of, f.object.get(), f.why);
+  if (auto last = without_finalizer(s.with.what, f.of, f.object->meta))
+    s.out.send(request_of(*last).value(), f.object->body->size(),
+               [](const result<client::called>&) {});
+}
+
+/// A call of the controller that is about no single object: its fault is logged, and the next call
+/// may do better.
+void guarded(reconciler_state& s, const std::string& call, const std::function<void()>& work) {
+  if (auto why = thrown_by(work))
+    s.aside.note(call, {}, nullptr, *why);
 }
 
 // -- performing -----------------------------------------------------------------
@@ -146,6 +145,12 @@ void finish(pointer self, const performance_ptr& p) {
   auto& s = self->state;
   --s.performing;
   s.awaited.performed(p->key);
+  if (!p->failed)
+    p->failed = std::move(p->held_back);
+  // A change ends the pause after a failure, but not this rest, which leaves the API to others.
+  if (auto now = steady(self); p->large || (p->failed && tells(*p->failed)))
+    s.gathers[p->key] =
+      std::max(s.gathers[p->key], now + std::min(3 * (now - p->began), longest_rest));
   if (p->failed) {
     note_cause(s.causes[p->key], p->planned); // a deadline that passed does not lead there
     note_cause(s.causes[p->key]);
@@ -176,13 +181,14 @@ void answered(pointer self, const performance_ptr& p, const step& what,
     if (!p->failed)
       p->failed = std::move(failed);
   } else {
+    ++p->in_a_row;
     if (auto of = changes(what.what); of && r && s.known.reads(*of))
       s.awaited.expect(p->key, *of, r->answer.version, steady(self));
     if (const auto* made = std::get_if<create>(&what.what);
         made != nullptr && (made->of == of::pods || made->of == of::replica_sets))
       s.gathers.try_emplace(p->key, steady(self) + after_creating);
     for (const auto& e : what.said)
-      record(self, e);
+      s.out.record(e, s.random);
   }
   go_on(self, p);
 }
@@ -203,19 +209,29 @@ void go_on(pointer self, const performance_ptr& p) {
   auto& s = self->state;
   while (!p->failed && p->next < p->steps.size()) {
     bool crowd = p->next > 0 && may_overlap(p->steps[p->next - 1].what, p->steps[p->next].what);
-    auto room = crowd ? s.with.writes_at_once : 1;
-    if (p->under_way >= room)
+    // After a refusal it starts slowly: one write, and twice as many with each round of successes.
+    auto room = s.trouble.contains(p->key) ? p->in_a_row + 1 : s.with.writes_at_once;
+    if (p->under_way >= (crowd ? std::min(room, s.with.writes_at_once) : 1))
       return;
+    if (!crowd)
+      p->in_a_row = 0;
     auto& what = p->steps[p->next++];
-    auto request = request_of(what.what);
-    if (!request) {
+    std::optional<api::request> request;
+    if (auto why = thrown_by([&] { request = request_of(what.what); })) {
+      note_plan_fault(s, p->key, *why);
+      p->failed = failure{.reason = reason::internal, .message = *why};
+    } else if (request) {
+      auto stored = s.known.get({request->group, request->version, request->resource}, request->ns,
+                                request->name);
+      auto bytes = std::max(request->body.size(), stored ? stored->body->size() : 0);
+      p->large = p->large || bytes >= outbox::namespace_bytes;
+      ++p->under_way;
+      s.out.send(std::move(*request), bytes,
+                 [self, p, &what](const result<client::called>& r) { answered(self, p, what, r); });
+    } else {
       for (const auto& e : what.said)
-        record(self, e);
-      continue;
+        s.out.record(e, s.random);
     }
-    ++p->under_way;
-    self->ask(s.with.api, client::call{signed_by(self, std::move(*request))}, client::call_deadline)
-      .then([self, p, &what](const result<client::called>& r) { answered(self, p, what, r); });
   }
   if (p->under_way == 0)
     finish(self, p);
@@ -238,12 +254,33 @@ std::vector<step> steps_of(pointer self, const std::string& key, actions plan) {
   return out;
 }
 
+/// Cuts the plan where it creates what must not be created now, and answers why.
+std::optional<failure> hold_back(reconciler_state& s, const std::string& key, actions& plan) {
+  auto creation =
+    std::ranges::find_if(plan, [](const action& a) { return std::holds_alternative<create>(a); });
+  auto owner = creation == plan.end() ? nullptr : subject_of(s.with.what, s.known, key).object;
+  if (!owner)
+    return std::nullopt;
+  // A child that cannot be read is not counted: it would be replaced without end.
+  if (auto child = s.aside.child_of(owner->meta.uid)) {
+    plan.cut(static_cast<std::size_t>(creation - plan.begin()));
+    return failure{.reason = reason::forbidden,
+                   .message = *child + " is set aside: correct or delete it first"};
+  }
+  return s.pending.trim(plan, s.known, owner->meta.uid);
+}
+
 void perform(pointer self, const std::string& key, actions plan) {
   auto& s = self->state;
   auto p = std::make_shared<performance>();
   p->key = key;
+  p->began = steady(self);
+  p->held_back = hold_back(s, key, plan);
+  if (plan.full())
+    s.queue.add(key); // for the rest; forgotten if this part fails
+  s.queue.holds(key, plan.bytes());
   p->steps = steps_of(self, key, std::move(plan));
-  if (p->steps.empty()) {
+  if (p->steps.empty() && !p->held_back) {
     s.trouble.erase(key);
     s.queue.done(key);
     return;
@@ -265,26 +302,26 @@ bool must_count(pointer self, const std::string& key, const actions& plan) {
   auto which = s.with.what.counts(s.known, key);
   if (!which)
     return false;
-  auto r = request_for(*which);
   ++s.performing;
-  self->ask(s.with.api, client::call{signed_by(self, std::move(r))}, client::call_deadline)
-    .then([self, key, which,
-           planned = kernel::trace::current_cause()](const result<client::called>& answer) {
-      auto& h = self->state;
-      --h.performing;
-      note_cause(h.causes[key], planned);
-      note_cause(h.causes[key]);
-      if (auto from = answer ? trusted_from(h.known, *which, answer->answer) : std::nullopt) {
-        h.awaited.expect(key, which->of, *from, steady(self));
-        h.confirmed.insert(key);
-        h.queue.done(key);
-        h.queue.add(key);
-      } else {
-        h.queue.done(key);
-        h.queue.add_at(key, steady(self) + when_behind);
-      }
-      pump(self);
-    });
+  s.out.send(request_for(*which), 0,
+             [self, key, which,
+              planned = kernel::trace::current_cause()](const result<client::called>& answer) {
+               auto& h = self->state;
+               --h.performing;
+               note_cause(h.causes[key], planned);
+               note_cause(h.causes[key]);
+               if (auto from =
+                     answer ? trusted_from(h.known, *which, answer->answer) : std::nullopt) {
+                 h.awaited.expect(key, which->of, *from, steady(self));
+                 h.confirmed.insert(key);
+                 h.queue.done(key);
+                 h.queue.add(key);
+               } else {
+                 h.queue.done(key);
+                 h.queue.add_at(key, steady(self) + when_behind);
+               }
+               pump(self);
+             });
   return true;
 }
 
@@ -292,9 +329,8 @@ bool must_count(pointer self, const std::string& key, const actions& plan) {
 
 void ask_about(pointer self, registration::question q) {
   auto r = request_for(q);
-  self
-    ->ask(self->state.with.api, client::call{signed_by(self, std::move(r))}, client::call_deadline)
-    .then([self, q = std::move(q)](const result<client::called>& answer) {
+  self->state.out.send(
+    std::move(r), 0, [self, q = std::move(q)](const result<client::called>& answer) {
       auto& s = self->state;
       auto failed = answer ? failure_of(answer->answer) : std::optional{answer.error()};
       if (failed && failed->reason != reason::not_found) {
@@ -302,7 +338,9 @@ void ask_about(pointer self, registration::question q) {
         return;
       }
       keys due;
-      s.with.what.answered(q, failed ? registration::reply{} : reply_of(q, answer->answer), due);
+      guarded(s, "an answer", [&] {
+        s.with.what.answered(q, failed ? registration::reply{} : reply_of(q, answer->answer), due);
+      });
       for (const auto& key : due)
         s.queue.add(key);
       pump(self);
@@ -314,7 +352,8 @@ void ask_questions(pointer self) {
   if (!s.with.what.questions || !s.known.complete())
     return;
   auto all = std::exchange(s.open_questions, {});
-  auto more = s.with.what.questions();
+  std::vector<registration::question> more;
+  guarded(s, "a question", [&] { more = s.with.what.questions(); });
   all.insert(all.end(), more.begin(), more.end());
   for (auto& q : all)
     ask_about(self, std::move(q));
@@ -326,8 +365,8 @@ void ask_questions(pointer self) {
 /// waits three times as long, so it takes at most a quarter of the time.
 void note_effort(pointer self, const std::string& key, instant began) {
   auto now = steady(self);
-  if (now - began > long_plan)
-    self->state.gathers[key] = now + std::min(3 * (now - began), longest_gathering);
+  if (auto took = now - began; took > long_plan)
+    self->state.gathers[key] = now + std::min(3 * took, std::max(took, longest_gathering));
 }
 
 /// True: the key has to wait, and will be due again.
@@ -351,11 +390,35 @@ void name_causes(reconciler_state& s, const std::string& key, const actions& pla
         kernel::trace::also_caused_by(why);
 }
 
+/// A key whose plan throws is set aside; all that is ordered for it then lets deletions end.
+actions plan_of(pointer self, const std::string& key, instant now) {
+  auto& s = self->state;
+  auto trouble = s.trouble.find(key);
+  const moment m{.now = self->now(),
+                 .steady = now,
+                 .seed = s.random(),
+                 .trouble =
+                   trouble == s.trouble.end() ? std::nullopt : std::optional{trouble->second}};
+  actions plan;
+  auto why = thrown_by([&] { plan = s.with.what.plan(s.known, key, m); });
+  for (const auto& f : s.known.take_faults())
+    note_object_fault(s, f);
+  if (why) {
+    note_plan_fault(s, key, *why);
+    plan = let_go(s.with.what, s.known, subject_of(s.with.what, s.known, key));
+    plan.push_back(again{aside_for});
+  } else if (s.aside.holds('/' + key)) {
+    s.aside.end('/' + key, subject_of(s.with.what, s.known, key).object.get());
+  }
+  return plan;
+}
+
 void pump(pointer self) {
   auto& s = self->state;
   auto now = steady(self);
   std::set<cause_id> named; // as causes of this message: many keys have the same
-  while (s.known.complete() && s.performing < s.with.at_once && self->fence()) {
+  // One place more than a namespace may take: it is always left to the others.
+  while (s.known.complete() && s.performing <= s.with.at_once && self->fence()) {
     if (steady(self) - now > turn) {
       if (!std::exchange(s.rests, true))
         self->tell(reconciler_actor{self}, plan_on{});
@@ -368,20 +431,30 @@ void pump(pointer self) {
       s.queue.park(*key);
       continue;
     }
-    auto trouble = s.trouble.find(*key);
     auto began = steady(self);
-    auto plan = s.with.what.plan(
-      s.known, *key,
-      {.now = self->now(),
-       .steady = now,
-       .seed = s.random(),
-       .trouble = trouble == s.trouble.end() ? std::nullopt : std::optional{trouble->second}});
+    auto plan = plan_of(self, *key, now);
     note_effort(self, *key, began);
     name_causes(s, *key, plan, named);
     if (!must_count(self, *key, plan))
       perform(self, *key, std::move(plan));
   }
   arm(self);
+}
+
+/// Tells the controller of one change, and sets the object aside if that throws.
+void show_change(reconciler_state& s, const resource& of, const api::object_ptr& now,
+                 const api::object_ptr& before, keys& due) {
+  s.pending.note(of, now, before);
+  auto why = thrown_by([&] { s.with.what.concerns(s.known, of, now, before, due); });
+  if (why && now && before) // the fault may lie in the old version: this one is shown as new
+    why = thrown_by([&] { s.with.what.concerns(s.known, of, now, nullptr, due); });
+  auto faults = s.known.take_faults();
+  if (why && now)
+    faults.push_back({of, now, std::move(*why)});
+  for (const auto& f : faults)
+    note_object_fault(s, f);
+  if (before && !(now && s.aside.holds(before->meta.uid, now->meta.version)))
+    s.aside.end(before->meta.uid, now.get());
 }
 
 void learn(pointer self, const client::informed::news& news) {
@@ -393,7 +466,7 @@ void learn(pointer self, const client::informed::news& news) {
     return;
   keys concerned;
   auto tell = [&](const resource& r, const api::object_ptr& now, const api::object_ptr& before) {
-    s.with.what.concerns(s.known, r, now, before, concerned);
+    show_change(s, r, now, before, concerned);
   };
   if (news.whole) {
     std::vector<api::object_ptr> all;
@@ -401,7 +474,7 @@ void learn(pointer self, const client::informed::news& news) {
       all.push_back(e.of);
     s.known.whole(*of, all, [&](const resource& r, const auto& now, const auto& before) {
       keys its;
-      s.with.what.concerns(s.known, r, now, before, its);
+      show_change(s, r, now, before, its);
       for (const auto& key : its) // a list does not lead to who wrote it
         note_cause(s.causes[key], now ? now->cause : cause_id{});
       concerned.merge(its);
@@ -443,7 +516,7 @@ void follow_kinds(pointer self) {
   for (const auto& [r, from] : before ? *before : none)
     if (!now || !now->contains(r) || now->at(r) != from) {
       s.known.drop(r, [&](const resource& of, const auto& is, const auto& was) {
-        s.with.what.concerns(s.known, of, is, was, concerned);
+        show_change(s, of, is, was, concerned);
       });
       std::erase(s.with.what.reads, r);
       s.with.informers.erase(r);
@@ -456,7 +529,7 @@ void follow_kinds(pointer self) {
       s.with.informers.emplace(r, from);
       self->tell(from, client::inform{self, {}});
     }
-  s.with.what.reads_changed(s.known, concerned);
+  guarded(s, "a change of kinds", [&] { s.with.what.reads_changed(s.known, concerned); });
   for (const auto& key : concerned)
     s.queue.add(key);
 }
@@ -470,11 +543,14 @@ void look(pointer self) {
   if (s.with.what.tick && s.known.complete() && now - s.ticked >= s.with.what.every) {
     s.ticked = now;
     keys due;
-    s.with.what.tick(s.known, now, due);
+    guarded(s, "a periodic check", [&] { s.with.what.tick(s.known, now, due); });
     for (const auto& key : due)
       s.queue.add(key);
   }
   ask_questions(self);
+  if (self->fence())
+    for (const auto& e : s.aside.take(now))
+      s.out.record(e, s.random);
   s.queue.unpark();
   pump(self);
 }
@@ -483,6 +559,10 @@ reconciler_actor::behavior_type behave(pointer self, reconciler_settings with) {
   auto& s = self->state;
   s.random = self->process().random("controllers/" + with.what.name);
   s.known = cache{with.what.reads};
+  s.queue = work_queue{
+    work_queue::limits{.lane_keys = with.at_once, .lane_bytes = 2 * actions::most_bytes}};
+  s.out.open(*self, {with.api, with.user, with.what.component, with.what.component});
+  s.aside = aside_book{self->path()};
   s.with = std::move(with);
   s.ticked = steady(self) - s.with.what.every; // the first tick is due
   follow_kinds(self);

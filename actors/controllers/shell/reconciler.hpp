@@ -2,7 +2,9 @@
 //
 // A child of the leader scope: its requests carry the scope's fence, and it dies with the scope. A
 // key is planned only when everything that was written for it has been seen (expectations), and by
-// one performance at a time.
+// one performance at a time. What a plan may order is bounded by `actions`, what is in flight by
+// the outbox, and what may wait for a node by the backlog. An object on which the controller throws
+// is set aside (docs/adr/0035).
 #pragma once
 
 #include "actors/client/informer.hpp"
@@ -28,7 +30,7 @@ struct reconciler_settings {
   std::map<resource, client::informer_actor> informers; // at least those that it reads
   client::api_actor api;
   api::user user;                  // as whom it writes
-  std::size_t at_once = 8;         // keys that are performed at the same time
+  std::size_t at_once = 8;         // keys of one namespace that are performed at the same time
   std::size_t writes_at_once = 16; // creates and deletes of one key
 };
 

@@ -62,6 +62,12 @@ struct registration {
   std::function<more_reads()> reads_too{};
   /// They are others now.
   std::function<void(const cache& c, keys& out)> reads_changed{};
+  /// The object that a key stands for, to be named when its plan throws. Unset: the key is
+  /// "namespace/name" or "name", of the first resource in `reads` that has such an object.
+  std::function<target(const std::string& key)> subject{};
+  /// A finalizer that only this controller takes off, and that must not hold up the deletion of an
+  /// object that is set aside, or of its pods.
+  std::string finalizer{};
   /// An actor of its own instead of the generic reconciler, which is then told only what it reads.
   std::function<kernel::spawned(const kernel::place& at)> actor{};
 };

@@ -127,7 +127,7 @@ std::string event_body(const emit& e, std::string_view component, const std::str
               {"metadata", {{"name", name}, {"namespace", event_namespace(e)}}},
               {"involvedObject", std::move(about)},
               {"reason", e.reason},
-              {"message", e.message.substr(0, 1024)},
+              {"message", e.message.substr(0, actions::longest_message)},
               {"type", e.what == emit::kind::normal ? "Normal" : "Warning"},
               {"source", {{"component", component}}},
               {"reportingComponent", component},
@@ -135,12 +135,25 @@ std::string event_body(const emit& e, std::string_view component, const std::str
               {"firstTimestamp", api::format_time(first)},
               {"lastTimestamp", api::format_time(now)},
               {"count", count}}
-    .dump();
+    .dump(-1, ' ', false, json::error_handler_t::replace); // a character may have been cut in two
+}
+
+api::request event_request(const emit& e, std::string_view component, const event_book::entry& said,
+                           instant now) {
+  const target event{.of = {"", "v1", "events"}, .ns = event_namespace(e), .name = said.name};
+  if (said.count > 1)
+    return of_patch(
+      {.at = event,
+       .body = json{{"count", said.count}, {"lastTimestamp", api::format_time(now)}}.dump()});
+  return of_create({.of = event.of,
+                    .ns = event.ns,
+                    .name = event.name,
+                    .body = event_body(e, component, said.name, said.first, now, said.count)});
 }
 
 const event_book::entry& event_book::note(const emit& e, instant now, random_source& random) {
   auto key = e.about.of.plural + '/' + e.about.ns + '/' + e.about.name + '/' + e.about.uid + '/'
-             + e.reason + '/' + e.message;
+             + e.reason + '/' + e.message.substr(0, actions::longest_message);
   auto at = said_.find(key);
   if (at != said_.end() && now - at->second.last > within_) {
     said_.erase(at);

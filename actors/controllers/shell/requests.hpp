@@ -44,4 +44,8 @@ private:
   std::map<std::string, entry> said_;
 };
 
+/// Creates the Event, or counts it up when it was said before.
+api::request event_request(const emit& e, std::string_view component, const event_book::entry& said,
+                           instant now);
+
 } // namespace troupe::control

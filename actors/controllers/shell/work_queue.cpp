@@ -1,8 +1,39 @@
 #include "actors/controllers/shell/work_queue.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace troupe::control {
+
+work_queue::lanes::iterator work_queue::lane_of(const std::string& key) {
+  auto first = key.find('/');
+  if (first == std::string::npos)
+    return lanes_.try_emplace("").first;
+  auto second = key.find('/', first + 1);
+  return lanes_.try_emplace(key.substr(0, second == std::string::npos ? first : second)).first;
+}
+
+bool work_queue::has_room(lanes::iterator at) const {
+  return at->second.busy < limits_.lane_keys && at->second.bytes < limits_.lane_bytes;
+}
+
+void work_queue::list(lanes::iterator at) {
+  auto& of = at->second;
+  if (of.ready.empty() && of.busy == 0)
+    lanes_.erase(at);
+  else if (!of.ready.empty() && has_room(at) && !std::exchange(of.listed, true))
+    turns_.push_back(at);
+}
+
+void work_queue::release(const std::string& key) {
+  auto was = busy_.extract(key);
+  if (!was)
+    return;
+  auto at = lane_of(key);
+  --at->second.busy;
+  at->second.bytes -= was.mapped();
+  list(at);
+}
 
 void work_queue::add(const std::string& key) {
   if (busy_.contains(key)) {
@@ -10,8 +41,11 @@ void work_queue::add(const std::string& key) {
     return;
   }
   parked_.erase(key);
-  if (queued_.insert(key).second)
-    ready_.push_back(key);
+  if (!queued_.insert(key).second)
+    return;
+  auto at = lane_of(key);
+  at->second.ready.push_back(key);
+  list(at);
 }
 
 void work_queue::add_at(const std::string& key, instant at) {
@@ -36,24 +70,39 @@ void work_queue::wake(instant now) {
 
 std::optional<std::string> work_queue::next(instant now) {
   wake(now);
-  if (ready_.empty())
-    return std::nullopt;
-  auto key = std::move(ready_.front());
-  ready_.pop_front();
-  queued_.erase(key);
-  busy_.insert(key);
-  return key;
+  while (!turns_.empty()) {
+    auto at = turns_.front();
+    turns_.pop_front();
+    at->second.listed = false;
+    if (!has_room(at))
+      continue; // listed again when one of its keys is done
+    auto key = std::move(at->second.ready.front());
+    at->second.ready.pop_front();
+    ++at->second.busy;
+    list(at);
+    queued_.erase(key);
+    busy_.emplace(key, 0);
+    return key;
+  }
+  return std::nullopt;
+}
+
+void work_queue::holds(const std::string& key, std::size_t bytes) {
+  if (auto at = busy_.find(key); at != busy_.end()) {
+    at->second += bytes;
+    lane_of(key)->second.bytes += bytes;
+  }
 }
 
 void work_queue::done(const std::string& key) {
-  busy_.erase(key);
+  release(key);
   pauses_.erase(key);
   if (again_.erase(key) > 0)
     add(key);
 }
 
 void work_queue::failed(const std::string& key, instant now) {
-  busy_.erase(key);
+  release(key);
   again_.erase(key); // the pause holds also for what happened meanwhile
   auto& pause = pauses_[key];
   pause = pause == duration{} ? limits_.first_pause : std::min(2 * pause, limits_.longest_pause);
@@ -61,7 +110,7 @@ void work_queue::failed(const std::string& key, instant now) {
 }
 
 void work_queue::park(const std::string& key) {
-  busy_.erase(key);
+  release(key);
   again_.erase(key);
   parked_.insert(key);
 }
@@ -72,7 +121,7 @@ void work_queue::unpark() {
 }
 
 std::optional<instant> work_queue::next_at() const {
-  if (!ready_.empty())
+  if (!turns_.empty())
     return instant::min();
   if (times_.empty())
     return std::nullopt;

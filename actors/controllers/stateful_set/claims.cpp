@@ -70,6 +70,8 @@ std::vector<api::owner> owners_for(const api::metadata& claim, const view& set,
 bool provide_claims(const observed& o, std::int64_t ordinal, workload::parent& by) {
   bool usable = true;
   for (const auto& from : o.set.claims) {
+    if (by.full())
+      return false;
     auto found = o.claims.find(claim_name(o.set, from, ordinal));
     if (found == o.claims.end())
       create_claim(o.set, from, ordinal, by);
@@ -109,10 +111,9 @@ void mount_claims(const view& set, std::int64_t ordinal, json& spec) {
     volumes.push_back({{"name", from.name},
                        {"persistentVolumeClaim", {{"claimName", claim_name(set, from, ordinal)}}}});
   for (const auto& volume : spec["volumes"]) {
-    auto replaces = [&](const auto& from) {
-      return volume.contains("name") && volume["name"] == from.name;
-    };
-    if (std::none_of(set.claims.begin(), set.claims.end(), replaces))
+    auto name = volume.find("name");
+    if (name == volume.end() || !name->is_string()
+        || !set.claim_names.contains(name->get<std::string>()))
       volumes.push_back(volume);
   }
   spec["volumes"] = std::move(volumes);

@@ -22,6 +22,7 @@ result<view> view::from(const api::object& o) {
   out.match_labels = spec["selector"]["matchLabels"].strings();
   spec["volumeClaimTemplates"].each([&](views::reader claim) {
     out.claims.push_back({.name = claim["metadata"]["name"].text(), .body = claim.raw()});
+    out.claim_names.insert(out.claims.back().name);
   });
   out.claims_go_with_set = retention["whenDeleted"].view() == "Delete";
   out.claims_go_with_scale = retention["whenScaled"].view() == "Delete";
@@ -37,11 +38,13 @@ std::optional<std::int64_t> view::ordinal_of_pod(std::string_view name) const {
 }
 
 std::optional<std::int64_t> view::ordinal_of_claim(std::string_view name) const {
-  for (const auto& claim : claims)
-    if (name.starts_with(claim.name + '-'))
-      if (auto ordinal = ordinal_of_pod(name.substr(claim.name.size() + 1)))
-        return ordinal;
-  return std::nullopt;
+  auto last = name.rfind('-'); // TEMPLATE-SET-ORDINAL
+  if (last == std::string_view::npos || last <= meta.name.size())
+    return std::nullopt;
+  auto dash = last - meta.name.size() - 1;
+  if (name[dash] != '-' || !claim_names.contains(name.substr(0, dash)))
+    return std::nullopt;
+  return ordinal_of_pod(name.substr(dash + 1));
 }
 
 } // namespace troupe::stateful_set

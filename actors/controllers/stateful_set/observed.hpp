@@ -21,6 +21,7 @@ struct view : workload::revised_set {
   std::string service{};
   api::string_map match_labels{}; // of the selector; claims get them
   std::vector<claim_template> claims{};
+  std::set<std::string, std::less<>> claim_names{}; // of `claims`
   bool claims_go_with_set = false;   // whenDeleted: Delete
   bool claims_go_with_scale = false; // whenScaled: Delete
   std::string current_revision{};    // of the status

@@ -96,6 +96,8 @@ private:
   bool fill() {
     std::int64_t missing = 0;
     for (auto ordinal = set_.start; set_.wants(ordinal) && missing < workload::burst; ++ordinal) {
+      if (by_.full())
+        return false;
       auto found = pods_.find(ordinal);
       if (found == pods_.end()) {
         ++missing;

@@ -7,6 +7,9 @@
 namespace troupe::taint_eviction {
 namespace {
 
+constexpr std::int64_t century =
+  std::int64_t{100} * 365 * 24 * 3600; // seconds; more would overflow
+
 /// timeAdded has whole seconds, rounded down: the taint may have come up to a second later.
 instant since(const views::taint& t, instant seen) {
   return t.added ? std::clamp(seen, *t.added, *t.added + std::chrono::seconds{1}) : seen;
@@ -23,9 +26,10 @@ std::optional<instant> leaves_at(const eviction_observed& o) {
         continue;
       tolerated = true;
       if (tolerance.seconds) {
-        auto at = *tolerance.seconds <= 0
-                    ? o.now
-                    : since(t, o.since) + std::chrono::seconds{*tolerance.seconds};
+        auto at =
+          *tolerance.seconds <= 0
+            ? o.now
+            : since(t, o.since) + std::chrono::seconds{std::min(*tolerance.seconds, century)};
         soonest = soonest ? std::min(*soonest, at) : at;
       }
     }

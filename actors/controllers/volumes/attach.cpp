@@ -40,7 +40,7 @@ control::actions plan_attachments(const observed_attachments& o) {
                               [&](const volume_user& u) { return u.node == a.node; });
     if (!wanted && !a.meta.deleted && !o.mounted_at.contains(a.node)
         && a.meta.name == views::attachment_name(v, a.node))
-      out.emplace_back(control::remove{.at = control::at(attachments, a.meta)});
+      out.push_back(control::remove{.at = control::at(attachments, a.meta)});
   }
   for (const auto& user : o.users) {
     if (user.pod.deleted)
@@ -50,7 +50,7 @@ control::actions plan_attachments(const observed_attachments& o) {
       if (!there->second.empty())
         why = "AttachVolume.Attach failed for volume \"" + v.meta.name + "\" : " + there->second;
     } else if (errors.empty() || is_for_many(v)) {
-      out.emplace_back(attachment_for(v, user.node));
+      out.push_back(attachment_for(v, user.node));
       errors.emplace(user.node, "");
     } else {
       why = "Multi-Attach error for volume \"" + v.meta.name
@@ -58,7 +58,7 @@ control::actions plan_attachments(const observed_attachments& o) {
               "another";
     }
     if (!why.empty())
-      out.emplace_back(warning(control::of::pods, user.pod, "FailedAttachVolume", why));
+      out.push_back(warning(control::of::pods, user.pod, "FailedAttachVolume", why));
   }
   return out;
 }

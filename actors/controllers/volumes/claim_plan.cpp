@@ -36,8 +36,8 @@ control::actions lose(const views::claim& c, std::string why, std::string messag
 control::actions bond(const views::claim& c, const views::volume& v) {
   control::actions out;
   if (v.holder.uid.empty())
-    out.emplace_back(control::patch{.at = control::exactly(volumes, v.meta),
-                                    .body = views::holder_patch(v, c.meta)});
+    out.push_back(control::patch{.at = control::exactly(volumes, v.meta),
+                                 .body = views::holder_patch(v, c.meta)});
   if (v.phase != "Bound") // its own plan says so, and only then it is protected from deletion
     return out;
   if (c.volume.empty() || !c.meta.annotations.contains(note::bind_completed)) {
@@ -45,13 +45,13 @@ control::actions bond(const views::claim& c, const views::volume& v) {
     body["metadata"]["annotations"][note::bind_completed] = "yes";
     if (c.volume.empty())
       body["metadata"]["annotations"][note::bound_by_controller] = "yes";
-    out.emplace_back(change_claim(c, body));
+    out.push_back(change_claim(c, body));
   }
   if (c.phase != "Bound" || c.bytes_given == 0) {
     json status{{"phase", "Bound"}, {"accessModes", v.modes}, {"capacity", {{"storage", v.size}}}};
     if (!v.attributes_class.empty())
       status["currentVolumeAttributesClassName"] = v.attributes_class;
-    out.emplace_back(claim_status(c, status));
+    out.push_back(claim_status(c, status));
   }
   return out;
 }
@@ -114,10 +114,12 @@ control::actions provision_directory(const observed_claim& o) {
   if (!o.node_exists) // the scheduler chooses again
     return {change_claim(c, {{"metadata", {{"annotations", {{note::selected_node, nullptr}}}}}}),
             failed("node \"" + c.node + "\" not found")};
-  control::actions out{*made, notice(claims, c.meta, "ProvisioningSucceeded",
-                                     "Successfully provisioned volume " + made->name)};
+  control::actions out;
   if (!o.trouble.empty())
-    out.insert(out.begin(), failed(o.trouble));
+    out.push_back(failed(o.trouble));
+  out.push_back(*made);
+  out.push_back(notice(claims, c.meta, "ProvisioningSucceeded",
+                       "Successfully provisioned volume " + made->name));
   return out;
 }
 

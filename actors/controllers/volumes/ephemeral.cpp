@@ -41,21 +41,21 @@ control::actions plan_ephemeral(const observed_ephemeral& o) {
   if (pod.deleted || !root)
     return out;
   (*root)["spec"]["volumes"].each([&](views::reader v) {
-    if (!v["ephemeral"])
+    if (!v["ephemeral"] || out.full())
       return;
     auto name = pod.name + '-' + v["name"].text();
     auto complain = [&](const std::string& why) {
-      out.emplace_back(warning(control::of::pods, pod, "FailedBinding",
-                               "ephemeral volume " + v["name"].text() + ": " + why));
+      out.push_back(warning(control::of::pods, pod, "FailedBinding",
+                            "ephemeral volume " + v["name"].text() + ": " + why));
     };
     auto there = o.claim(name);
     if (!there) {
-      if (!o.trouble.empty())
+      if (!o.trouble.empty() && out.writes() == 0)
         complain("create PVC " + name + ": " + o.trouble);
-      out.emplace_back(claim_from(v["ephemeral"]["volumeClaimTemplate"], pod, name));
+      out.push_back(claim_from(v["ephemeral"]["volumeClaimTemplate"], pod, name));
     } else if (auto why = views::foreign_claim(there->meta, pod); !why.empty()) {
       complain(why);
-      out.emplace_back(control::again{name_taken_wait});
+      out.push_back(control::again{name_taken_wait});
     }
   });
   return out;

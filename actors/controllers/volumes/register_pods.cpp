@@ -161,6 +161,13 @@ registration pod_volumes_controller(const dependencies& with) {
                persistent::attachments};
   out.concerns = std::bind_front(&books::concerns, own);
   out.plan = std::bind_front(&books::plan, own);
+  out.subject = [](const std::string& key) -> target {
+    auto [kind, rest] = parts_of(key);
+    if (kind != "pod")
+      return {kind == "node" ? of::nodes : persistent::volumes, "", rest};
+    auto [ns, name] = parts_of(rest);
+    return {of::pods, ns, name};
+  };
   return out;
 }
 

@@ -25,7 +25,7 @@ control::actions enter(const observed_volume& o, std::string_view phase, const j
 control::actions fail_with(const observed_volume& o, std::string why, const std::string& message) {
   auto out = enter(o, "Failed", message);
   if (!out.empty())
-    out.emplace_back(warning(volumes, o.volume.meta, std::move(why), message));
+    out.push_back(warning(volumes, o.volume.meta, std::move(why), message));
   return out;
 }
 

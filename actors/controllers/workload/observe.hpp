@@ -37,9 +37,8 @@ shared_views<View> orphans_for(const control::cache& c, const kind& what, const 
 template <class View, class Owner>
 shared_views<View> children_of(const control::cache& c, const kind& what, const Owner& owner) {
   auto out = orphans_for<View>(c, what, owner);
-  for (auto& own : c.owned_views<View>(what.of, owner.meta.uid))
-    if (own->meta.ns == owner.meta.ns)
-      out.push_back(std::move(own));
+  for (auto& own : c.owned_views<View>(what.of, owner.meta.ns, owner.meta.uid))
+    out.push_back(std::move(own));
   return out;
 }
 

@@ -69,6 +69,8 @@ public:
   /// Adopts or releases `who` as `how` says. True: it was its own and stays so.
   bool keeps(const kind& what, const api::metadata& who, control::tie how);
 
+  /// The plan takes no more writes: it is not worth building any.
+  bool full() const { return orders_.full(); }
   bool has_orders() const { return !orders_.empty(); }
   /// The plan; call it once.
   [[nodiscard]] control::actions done();

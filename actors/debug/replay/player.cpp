@@ -12,7 +12,7 @@ failure unplayable(std::string why) {
   return {.reason = reason::invalid, .message = std::move(why)};
 }
 
-/// What a controller throws is what it gives: in a cluster its actor dies of it.
+/// What a controller throws is what it gives: in a cluster the object is set aside.
 json outcome_of(const std::function<json()>& call) {
   try {
     return call();
@@ -105,7 +105,11 @@ private:
       known_.gone(of, ns, name, tell);
     } else {
       OR_RETURN(auto object, object_from(step.at("object")));
-      known_.put(of, object, tell);
+      auto held = known_.get(of, object->meta.ns, object->meta.name);
+      if (held && held->meta == object->meta) // shown again, as new, after the controller threw
+        tell(of, held, api::object_ptr{});
+      else
+        known_.put(of, object, tell);
     }
     return out;
   }

@@ -36,12 +36,9 @@ struct setting {
                  .cluster_ca = "PEM"};
       if (w.has(of::service_accounts, "a", "ci"))
         o.account_uid = w.get(of::service_accounts, "a", "ci").meta.uid;
-      auto orders = plan(o, [](const auto& secret, const auto& account, const auto& uid, instant) {
+      return plan(o, [](const auto& secret, const auto& account, const auto& uid, instant) {
         return result<std::string>{secret.ns + "." + account + "." + uid};
       });
-      std::erase_if(orders,
-                    [](const auto& a) { return std::holds_alternative<control::again>(a); });
-      return orders;
     });
   }
   std::string data(const char* key) {

@@ -30,8 +30,7 @@ observed look(const world& w, std::uint64_t seed = 1) {
 
 control::actions both(const observed& o) {
   auto out = plan_slices(o);
-  auto more = plan_endpoints(o);
-  out.insert(out.end(), more.begin(), more.end());
+  out.append(plan_endpoints(o));
   return out;
 }
 

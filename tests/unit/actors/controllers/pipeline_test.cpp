@@ -64,8 +64,10 @@ struct real_api {
   /// Plans and performs until there is nothing to do.
   void settle(const std::function<actions()>& plan, int rounds = 6) {
     for (int i = 0; i < rounds; ++i) {
-      auto orders = plan();
-      std::erase_if(orders, [](const auto& a) { return !request_of(a); });
+      actions orders;
+      for (auto& a : plan())
+        if (request_of(a))
+          orders.push_back(std::move(a));
       if (orders.empty())
         return;
       if (i + 1 == rounds)

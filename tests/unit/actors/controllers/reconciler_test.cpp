@@ -146,6 +146,99 @@ TEST_CASE("reconciler: retries with pauses what is refused, and tells why") {
   CHECK(s.pods() == 2);
 }
 
+TEST_CASE("reconciler: after a refusal it tries one write, not many") {
+  setting s{{replica_set_controller({})}};
+  int tries = 0;
+  s.state->refuse = [&](const api::request& r) -> std::optional<failure> {
+    if (r.verb != api::verb::create || r.resource != "pods")
+      return std::nullopt;
+    ++tries;
+    return failure{.reason = reason::forbidden, .message = "exceeded quota"};
+  };
+  s.state->world.put(of::replica_sets, replica_set(20));
+  s.state->publish();
+  s.time.advance(5s);
+  CHECK(tries < 16 + 15);
+}
+
+TEST_CASE("reconciler: what a full plan leaves out is planned next, also without news") {
+  registration marks;
+  marks.name = "marks";
+  marks.reads = {of::replica_sets};
+  marks.concerns = [](const cache&, const resource&, const api::object_ptr& now,
+                      const api::object_ptr&, keys& due) { due.insert(key_of(now->meta)); };
+  std::size_t sent = 0;
+  marks.plan = [&](const cache&, const std::string&, const moment&) {
+    actions out;
+    for (auto i = sent; i < actions::most_writes + 5; ++i)
+      out.push_back(remove{.at = {of::pods, "d", std::to_string(i)}});
+    return out;
+  };
+  setting s{{marks}};
+  s.state->refuse = [&](const api::request&) -> std::optional<failure> {
+    ++sent;
+    return failure{.reason = reason::not_found};
+  };
+  s.state->world.put(of::replica_sets, replica_set(0));
+  s.state->publish();
+  s.time.advance(2s);
+  CHECK(sent == actions::most_writes + 5);
+}
+
+TEST_CASE("reconciler: an object on which it throws is set aside, and the others go on") {
+  for (bool in_plan : {false, true}) {
+    CAPTURE(in_plan);
+    auto what = replica_set_controller({});
+    auto check = [](const api::object_ptr& o) {
+      invariant(!o || !o->meta.labels.contains("poison"), "no set is poisoned");
+    };
+    if (in_plan)
+      what.plan = [check, own = what.plan](const cache& c, const auto& key, const moment& m) {
+        check(c.get(of::replica_sets, "d", parts_of(key).second));
+        return own(c, key, m);
+      };
+    else
+      what.concerns = [check, own = what.concerns](const cache& c, const resource& r,
+                                                   const auto& now, const auto& before, keys& due) {
+        check(now);
+        check(before);
+        own(c, r, now, before, due);
+      };
+    what.finalizer = "troupe/test";
+    setting s{{what}};
+    auto& w = s.state->world;
+    std::string said;
+    s.state->refuse = [&](const api::request& r) -> std::optional<failure> {
+      auto event = r.resource == "events" ? json::parse(r.body) : json::object();
+      if (event.value("reason", "") == "SetAside" || event.value("reason", "") == "Resumed")
+        said += event.value("reason", "") + ' ' + event["involvedObject"].value("name", "") + ' ';
+      return std::nullopt;
+    };
+    auto pass = [&] {
+      s.state->publish();
+      s.time.advance(5s);
+    };
+    for (const auto* name : {"a", "b"}) {
+      auto tree = replica_set(1);
+      tree["metadata"]["name"] = name;
+      tree["metadata"]["labels"]["poison"] = "yes";
+      tree["metadata"]["finalizers"].push_back(what.finalizer);
+      w.put(of::replica_sets, tree);
+    }
+    w.put(of::replica_sets, replica_set(2));
+    pass();
+    CHECK(s.pods() == 2);
+    CHECK(said.find("SetAside a ") != std::string::npos);
+    CHECK(said.find("SetAside b ") != std::string::npos);
+    w.change(of::replica_sets, "d", "a", [](json& t) { t["metadata"].erase("labels"); });
+    w.perform({remove{.at = {of::replica_sets, "d", "b"}}});
+    pass();
+    CHECK(s.pods() == 3);
+    CHECK(said.find("Resumed a ") != std::string::npos);
+    CHECK_FALSE(w.has(of::replica_sets, "d", "b"));
+  }
+}
+
 TEST_CASE("reconciler: without its term it does nothing") {
   setting s{{}};
   s.state->world.put(of::replica_sets, replica_set(2));

@@ -68,6 +68,40 @@ TEST_CASE("work queue: of several times the soonest counts; parked keys wait to 
   CHECK(q.next(at(1000)) == "a");
 }
 
+TEST_CASE("work queue: namespaces take turns, and none takes more than its places") {
+  work_queue q{work_queue::limits{.lane_keys = 2, .lane_bytes = 100}};
+  for (const auto* key : {"a/1", "a/2", "a/3", "b/1", "b/2"})
+    q.add(key);
+  CHECK(q.next(at(0)) == "a/1");
+  CHECK(q.next(at(0)) == "b/1");
+  q.holds("b/1", 100);
+  CHECK(q.next(at(0)) == "a/2");
+  CHECK_FALSE(q.next(at(0)));
+  CHECK_FALSE(q.next_at());
+  q.done("b/1");
+  CHECK(q.next(at(0)) == "b/2");
+  q.failed("a/1", at(0));
+  CHECK(q.next(at(0)) == "a/3");
+}
+
+// -- plans -------------------------------------------------------------------------
+
+TEST_CASE("actions: a plan keeps only its beginning, and no Event of a write that it dropped") {
+  for (std::size_t size : {10U, 100'000U, 5'000'000U}) {
+    actions plan;
+    for (std::size_t i = 0; i < std::min<std::size_t>(3000, 50'000'000 / size); ++i) {
+      plan.push_back(create{of::pods, "d", std::to_string(i), std::string(size, 'x')});
+      plan.push_back(emit{{}, "v1", "Pod", emit::kind::normal, "Made", std::string(2000, 'm')});
+      plan.push_back(again{std::chrono::seconds{i + 1}});
+    }
+    CHECK(plan.full());
+    CHECK(plan.writes() == std::min(actions::most_writes, actions::most_bytes / size + 1));
+    CHECK(plan.size() == plan.writes() + std::min(plan.writes(), actions::most_events) + 1);
+    CHECK(std::get<emit>(plan[1]).message.size() == actions::longest_message);
+    CHECK(std::get<again>(plan[2]).after == 1s);
+  }
+}
+
 // -- cache -------------------------------------------------------------------------
 
 api::object_ptr pod(const std::string& name, std::uint64_t version, const std::string& owner = "",
@@ -100,7 +134,7 @@ TEST_CASE("cache: finds objects by name, namespace, owner and lack of one") {
   CHECK(c.complete());
   CHECK(told == "+a +b +c ");
   CHECK(names(c.in(of::pods, "d")) == "a b ");
-  CHECK(names(c.owned(of::pods, "o")) == "b c ");
+  CHECK(names(c.owned(of::pods, "d", "o")) == "b ");
   CHECK(names(c.orphans(of::pods, "d")) == "a ");
   told.clear();
   c.put(of::pods, pod("a", 4, "o"), tell); // adopted
@@ -111,10 +145,30 @@ TEST_CASE("cache: finds objects by name, namespace, owner and lack of one") {
   told.clear();
   c.whole(of::pods, {pod("b", 2, "o")}, tell);
   CHECK(told == "-a -c ");
-  CHECK(names(c.owned(of::pods, "o")) == "b ");
+  CHECK(names(c.owned(of::pods, "d", "o")) == "b ");
   c.gone(of::pods, "d", "b", tell);
   CHECK(c.get(of::pods, "d", "b") == nullptr);
-  CHECK(c.owned(of::pods, "o").empty());
+  CHECK(c.owned(of::pods, "d", "o").empty());
+}
+
+struct name_view {
+  std::string name;
+  static result<name_view> from(const api::object& o) {
+    invariant(o.meta.name != "bad", "names are good");
+    return name_view{o.meta.name};
+  }
+};
+
+TEST_CASE("cache: an object may be read as two types, and a view that throws is a fault") {
+  cache c{{of::pods}};
+  c.whole(of::pods, {pod("a", 1), pod("bad", 2)}, [](const auto&...) {});
+  auto a = c.get(of::pods, "d", "a");
+  CHECK(c.shared_view<name_view>(of::pods, a)->name == "a");
+  CHECK(c.shared_view<views::pod>(of::pods, a)->phase == "Pending");
+  for (std::size_t faults : {1U, 0U}) {
+    CHECK(c.views<name_view>(of::pods, c.all(of::pods)).size() == 1);
+    CHECK(c.take_faults().size() == faults);
+  }
 }
 
 TEST_CASE("cache: finds the pods of a node, whenever it is first asked") {

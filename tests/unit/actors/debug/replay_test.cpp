@@ -19,7 +19,7 @@ control::registration with_planted_bug(const control::dependencies& with, const 
     auto made = std::ranges::find_if(
       plan, [](const auto& a) { return std::holds_alternative<control::create>(a); });
     if (made != plan.end() && !c.all(control::of::pods).empty())
-      plan.erase(made);
+      plan.cut(static_cast<std::size_t>(made - plan.begin()));
     return plan;
   };
   return out;
