@@ -9,6 +9,15 @@ bool has(const std::vector<std::string>& all, std::string_view one) {
   return std::find(all.begin(), all.end(), one) != all.end();
 }
 
+/// Without the version, in which an object is the same.
+std::string place_of(const identity& who) {
+  return who.of.plural + '.' + who.of.group + '/' + who.ns + '/' + who.name;
+}
+
+identity named_by(const api::metadata& dependent, const api::owner& owner, const kind_info& kind) {
+  return {kind.of, kind.namespaced ? dependent.ns : std::string{}, owner.name, owner.uid};
+}
+
 } // namespace
 
 graph::id graph::find(const std::string& uid) {
@@ -25,6 +34,11 @@ graph::id graph::find(const std::string& uid) {
   }
   nodes_[at->second].who.uid = uid;
   return at->second;
+}
+
+void graph::seek(id n, const identity& where) {
+  if (nodes_[n].sought.try_emplace(place_of(where), false).second)
+    unseen_.push_back(where);
 }
 
 void graph::touch(id n) {
@@ -46,7 +60,6 @@ void graph::drop_if_unused(id n) {
   if (node.seen || node.dirty || !node.dependents.empty() || node.who.uid.empty())
     return;
   by_uid_.erase(node.who.uid);
-  std::erase(unseen_, n);
   node = {};
   free_.push_back(n);
 }
@@ -60,10 +73,12 @@ void graph::link(id n, std::vector<edge> owners) {
     if (std::find(dependents.begin(), dependents.end(), n) == dependents.end())
       dependents.push_back(n);
   }
+  std::set<id> still;
+  if (!before.empty())
+    for (const auto& e : nodes_[n].owners)
+      still.insert(e.owner);
   for (const auto& e : before) {
-    auto still = std::any_of(nodes_[n].owners.begin(), nodes_[n].owners.end(),
-                             [&](const auto& o) { return o.owner == e.owner; });
-    if (!still)
+    if (!still.contains(e.owner))
       std::erase(nodes_[e.owner].dependents, n);
     if (nodes_[e.owner].foreground)
       touch(e.owner); // one obstacle less
@@ -80,26 +95,21 @@ void graph::put(const control::resource& of, const api::metadata& meta) {
     node.who = {.of = of, .ns = meta.ns, .name = meta.name, .uid = meta.uid};
     node.seen = true;
     node.absent = false;
-    std::erase(unseen_, n);
+    node.sought.clear();
   }
   std::vector<edge> owners;
   for (const auto& o : meta.owners) {
     auto owner = find(o.uid);
     owners.push_back({owner, o.block_owner_deletion});
     auto& other = nodes_[owner];
-    if (other.seen || other.absent || other.asked)
+    if (other.seen || other.absent)
       continue;
     auto kind = kinds_(o.api_version, o.kind);
     if (!kind)
       unplaced_.insert(meta.uid);
     if (!kind || (kind->namespaced && meta.ns.empty()))
       continue; // cannot be looked up: stays unknown
-    other.who = {.of = kind->of,
-                 .ns = kind->namespaced ? meta.ns : std::string{},
-                 .name = o.name,
-                 .uid = o.uid};
-    other.asked = true;
-    unseen_.push_back(owner);
+    seek(owner, named_by(meta, o, *kind));
   }
   link(n, std::move(owners));
   auto& node = nodes_[n];
@@ -137,9 +147,8 @@ void graph::lost(const std::string& uid) {
   if (auto at = by_uid_.find(uid); at != by_uid_.end()) {
     auto& node = nodes_[at->second];
     node.absent = false;
-    node.asked = !node.dependents.empty();
-    if (node.asked)
-      unseen_.push_back(at->second);
+    if (!node.dependents.empty())
+      seek(at->second, node.who);
   }
 }
 
@@ -148,11 +157,14 @@ const identity* graph::shown(const std::string& uid) const {
   return at != by_uid_.end() && nodes_[at->second].seen ? &nodes_[at->second].who : nullptr;
 }
 
-void graph::absent(const std::string& uid) {
-  auto at = by_uid_.find(uid);
+void graph::absent(const identity& who) {
+  auto at = by_uid_.find(who.uid);
   if (at == by_uid_.end() || nodes_[at->second].seen)
     return;
-  nodes_[at->second].absent = true;
+  auto& node = nodes_[at->second];
+  node.sought[place_of(who)] = true;
+  if (place_of(who) == place_of(node.who)) // where it was last seen: it is nowhere else
+    node.absent = true;
   touch_dependents(at->second);
 }
 
@@ -178,26 +190,31 @@ std::optional<identity> graph::next() {
 
 std::vector<identity> graph::questions() {
   std::vector<identity> out;
-  for (auto n : unseen_)
-    if (!nodes_[n].seen && !nodes_[n].absent)
-      out.push_back(nodes_[n].who);
-  unseen_.clear();
+  for (auto& who : std::exchange(unseen_, {}))
+    if (auto at = by_uid_.find(who.uid);
+        at != by_uid_.end() && !nodes_[at->second].seen && !nodes_[at->second].absent)
+      out.push_back(std::move(who));
   return out;
 }
 
 owner_state graph::state_of(const api::metadata& dependent, const api::owner& owner) const {
+  auto kind = kinds_(owner.api_version, owner.kind);
+  if (kind && kind->namespaced && dependent.ns.empty())
+    return owner_state::invalid;
   auto at = by_uid_.find(owner.uid);
   if (at == by_uid_.end())
     return owner_state::unknown;
   const auto& node = nodes_[at->second];
   if (node.absent)
     return owner_state::absent;
-  if (!node.seen)
-    return owner_state::unknown;
+  if (!node.seen) {
+    if (!kind)
+      return owner_state::unknown;
+    auto asked = node.sought.find(place_of(named_by(dependent, owner, *kind)));
+    return asked != node.sought.end() && asked->second ? owner_state::absent : owner_state::unknown;
+  }
   if (!node.who.ns.empty() && node.who.ns != dependent.ns)
-    // A namespaced owner owns nothing outside its namespace; of a cluster-scoped object it cannot
-    // be told whether such a reference was ever meant, so that one stays.
-    return dependent.ns.empty() ? owner_state::solid : owner_state::absent;
+    return dependent.ns.empty() ? owner_state::invalid : owner_state::foreign;
   return node.foreground ? owner_state::waiting : owner_state::solid;
 }
 
@@ -215,7 +232,10 @@ bool graph::blocked(const std::string& uid) const {
   if (at == by_uid_.end())
     return false;
   const auto& all = nodes_[at->second].dependents;
+  const auto& ns = nodes_[at->second].who.ns;
   return std::any_of(all.begin(), all.end(), [&](id d) {
+    if (!ns.empty() && nodes_[d].who.ns != ns)
+      return false; // it owns nothing outside its namespace
     const auto& edges = nodes_[d].owners;
     return std::any_of(edges.begin(), edges.end(),
                        [&](const edge& e) { return e.owner == at->second && e.blocks; });

@@ -6,6 +6,7 @@
 
 #include <deque>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <unordered_map>
@@ -32,8 +33,10 @@ using kind_map =
 enum class owner_state : std::uint8_t {
   solid,   // exists, and its deletion waits for nobody
   waiting, // is being deleted in the foreground: waits for its dependents
-  absent,  // does not exist, or is not where it could own this object
+  absent,  // does not exist
   unknown, // not seen yet: `questions` names it
+  foreign, // is in another namespace than this object, and so counts as absent
+  invalid, // is namespaced and this object is not: it cannot be looked up, and the object stays
 };
 
 class graph {
@@ -45,8 +48,9 @@ public:
   void gone(const std::string& uid);
   /// It is shown no more, but may exist: `questions` names it if it owns anything.
   void lost(const std::string& uid);
-  /// The answer to a question: a linearizable get did not find this uid.
-  void absent(const std::string& uid);
+  /// The answer to a question: a linearizable get did not find this uid there. It says nothing of
+  /// references that name the same uid in another place.
+  void absent(const identity& who);
   /// Objects with an owner of a kind that nobody served, once: `put` them again when kinds came.
   std::vector<identity> with_unknown_kinds();
 
@@ -79,15 +83,16 @@ private:
     std::vector<edge> owners;
     std::vector<id> dependents;
     bool seen = false;   // some informer shows it
-    bool absent = false; // asked for and not found, or gone
+    bool absent = false; // it was seen, and is gone
     bool deleting = false;
     bool foreground = false;
     bool orphans = false;
     bool dirty = false;
-    bool asked = false;
+    std::map<std::string, bool> sought; // where it is asked for; true: not found there
   };
 
   id find(const std::string& uid);
+  void seek(id n, const identity& where);
   void touch(id n);
   void touch_dependents(id n);
   void link(id n, std::vector<edge> owners);
@@ -98,7 +103,7 @@ private:
   std::deque<entry> nodes_;
   std::vector<id> free_;
   std::deque<id> dirty_;
-  std::vector<id> unseen_;         // to be asked for
+  std::vector<identity> unseen_;   // to be asked for
   std::set<std::string> unplaced_; // uids: see with_unknown_kinds
 };
 

@@ -49,8 +49,8 @@ std::vector<inquiry::question> inquiry::questions(graph& g, const followed& vers
 void inquiry::hear(graph& g, const question& q, bool yes) {
   if (!q.about.empty()) {
     auto owner = not_found_.extract(q.about);
-    if (yes)
-      g.absent(q.about);
+    if (yes && owner)
+      g.absent(owner.mapped());
     else
       waiting_.insert(std::move(owner));
   } else if (!yes && kept_elsewhere(q.who.of)) {
@@ -58,7 +58,7 @@ void inquiry::hear(graph& g, const question& q, bool yes) {
     not_found_[q.who.uid] = q.who;
     due_.push_back({{aggregated::services, {}, name, servers_.at(name)}, q.who.uid});
   } else if (!yes) {
-    g.absent(q.who.uid);
+    g.absent(q.who);
   }
 }
 

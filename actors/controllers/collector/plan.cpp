@@ -51,6 +51,47 @@ control::remove remove(const observed& o, api::propagation how) {
   return {.at = control::exactly(o.of, o.meta), .propagate = how};
 }
 
+/// Kubernetes' event, for the first reference that crosses the border of a namespace.
+control::actions remark_on_owners(const observed& o) {
+  for (std::size_t i = 0; i < o.owners.size(); ++i) {
+    if (o.owners[i] != owner_state::foreign && o.owners[i] != owner_state::invalid)
+      continue;
+    const auto& owner = o.meta.owners[i];
+    return {control::emit{.about = control::at(o.of, o.meta),
+                          .api_version = o.api_version,
+                          .object_kind = o.kind,
+                          .what = control::emit::kind::warning,
+                          .reason = "OwnerRefInvalidNamespace",
+                          .message = "ownerRef [" + owner.api_version + '/' + owner.kind
+                                     + ", namespace: " + o.meta.ns + ", name: " + owner.name
+                                     + ", uid: " + owner.uid + "] does not exist in namespace \""
+                                     + o.meta.ns + '"'}};
+  }
+  return {};
+}
+
+control::actions follow_owners(const observed& o) {
+  auto count = [&](owner_state s) { return std::count(o.owners.begin(), o.owners.end(), s); };
+  if (o.owners.empty() || count(owner_state::unknown) > 0 || count(owner_state::invalid) > 0)
+    return {};
+  auto solid = count(owner_state::solid);
+  auto waiting = count(owner_state::waiting);
+  if (solid > 0)
+    return static_cast<std::size_t>(solid) == o.owners.size() ? control::actions{}
+                                                              : control::actions{drop_owners(o)};
+  if (waiting > 0 && o.has_dependents) {
+    if (o.dependent_waits) // a circle of foreground deletions: somebody has to stop blocking
+      return {stop_blocking(o), control::remove{.at = control::at(o.of, o.meta),
+                                                .propagate = api::propagation::foreground}};
+    return {remove(o, api::propagation::foreground)};
+  }
+  if (holds(o.meta, orphan))
+    return {remove(o, api::propagation::orphan)};
+  if (holds(o.meta, foreground))
+    return {remove(o, api::propagation::foreground)};
+  return {remove(o, api::propagation::background)};
+}
+
 } // namespace
 
 std::optional<observed> observe(const graph& g, const identity& who, const lookup& find) {
@@ -79,25 +120,9 @@ control::actions plan(const observed& o) {
       return {without(o, foreground)};
     return {};
   }
-  auto count = [&](owner_state s) { return std::count(o.owners.begin(), o.owners.end(), s); };
-  if (o.owners.empty() || count(owner_state::unknown) > 0)
-    return {};
-  auto solid = count(owner_state::solid);
-  auto waiting = count(owner_state::waiting);
-  if (solid > 0)
-    return static_cast<std::size_t>(solid) == o.owners.size() ? control::actions{}
-                                                              : control::actions{drop_owners(o)};
-  if (waiting > 0 && o.has_dependents) {
-    if (o.dependent_waits) // a circle of foreground deletions: somebody has to stop blocking
-      return {stop_blocking(o), control::remove{.at = control::at(o.of, o.meta),
-                                                .propagate = api::propagation::foreground}};
-    return {remove(o, api::propagation::foreground)};
-  }
-  if (holds(o.meta, orphan))
-    return {remove(o, api::propagation::orphan)};
-  if (holds(o.meta, foreground))
-    return {remove(o, api::propagation::foreground)};
-  return {remove(o, api::propagation::background)};
+  auto out = remark_on_owners(o);
+  out.append(follow_owners(o));
+  return out;
 }
 
 } // namespace troupe::collector

@@ -13,6 +13,8 @@ struct observed {
   bool has_dependents = false;
   bool dependent_waits = false;
   std::vector<std::pair<control::resource, api::metadata>> dependents{}; // only while it orphans
+  std::string api_version{};                                             // for Events
+  std::string kind{};
 };
 
 /// The metadata of an object as an informer shows it now; nullopt: it is not there (any more).

@@ -1,3 +1,4 @@
+#include "actors/controllers/aggregated/mirror.hpp"
 #include "actors/controllers/collector/inquiry.hpp"
 #include "actors/controllers/collector/keeper.hpp"
 #include "actors/controllers/collector/plan.hpp"
@@ -32,6 +33,16 @@ struct memory {
     auto at =
       custom->kinds.find({std::string{version.substr(0, version.find('/'))}, std::string{kind}});
     return at == custom->kinds.end() ? std::nullopt : std::optional{at->second};
+  }
+
+  /// Of custom objects the informers show only the metadata.
+  void name_custom_kind(collector::observed& o) const {
+    if (custom)
+      for (const auto& [name, info] : custom->kinds)
+        if (info.of == o.of) {
+          o.api_version = o.of.group + '/' + o.of.version;
+          o.kind = name.second;
+        }
   }
 
   std::optional<resource> followed(const resource& of) const {
@@ -111,11 +122,24 @@ registration collector_controller(const schema::catalog& catalog, std::vector<re
       auto found = c.get(who.of, who.ns, who.name);
       return found ? std::optional{found->meta} : std::nullopt;
     });
+    if (o && !o->owners.empty()) {
+      auto object = c.get(o->of, o->meta.ns, o->meta.name);
+      o->api_version = object->api_version;
+      o->kind = object->kind;
+      if (object->kind == "PartialObjectMetadata" || object->kind == aggregated::mirrored_kind)
+        known->name_custom_kind(*o);
+    }
     auto orders = o ? collector::plan(*o) : actions{};
-    if (orders.empty())
+    if (orders.writes() == 0)
       known->named.erase(at); // until it is named again
     return orders;
   };
+  out.subject = [known](const std::string& key) {
+    auto at = known->named.find(key);
+    return at == known->named.end() ? target{}
+                                    : target{at->second.of, at->second.ns, at->second.name};
+  };
+  out.finalizer = "foregroundDeletion"; // without it, the dependents go in the background
   if (known->board)
     out.reads_too = [known]() -> registration::more_reads {
       known->custom = known->board->get();

@@ -50,7 +50,7 @@ struct setting {
     told = now;
     for (const auto& q : g.questions())
       if (auto found = find(q); !found || found->uid != q.uid)
-        g.absent(q.uid);
+        g.absent(q);
   }
   /// Runs until nothing is left to do; false if it never rests.
   bool rest() {
@@ -60,7 +60,7 @@ struct setting {
       while (auto who = g.next())
         if (auto o = observe(g, *who, [&](const identity& id) { return find(id); })) {
           auto orders = plan(*o);
-          any = any || !orders.empty();
+          any = any || orders.writes() > 0;
           w.perform(orders);
         }
       if (!any)
@@ -183,7 +183,7 @@ TEST_CASE("collector: an owner that never was is asked for, then its dependents 
   CHECK(asked[0].of == of::replica_sets);
   auto o = observe(s.g, *s.g.next(), [&](const identity& id) { return s.find(id); });
   CHECK(plan(*o).empty()); // not before the answer
-  s.g.absent("u-ghost");
+  s.g.absent(asked[0]);
   CHECK(s.rest());
   CHECK_FALSE(s.has(of::pods, "p"));
 }
@@ -206,10 +206,43 @@ TEST_CASE("collector: an owner in another namespace owns nothing here; a cluster
   s.put(of::config_maps, "of-node", {owner("Node", "n")});
   CHECK(s.rest());
   CHECK_FALSE(s.has(of::pods, "p"));
+  CHECK(s.w.events.at(0).reason == "OwnerRefInvalidNamespace");
   CHECK(s.has(of::config_maps, "of-node"));
   s.remove(of::nodes, "n", api::propagation::background);
   CHECK(s.rest());
   CHECK_FALSE(s.has(of::config_maps, "of-node"));
+}
+
+TEST_CASE("collector: a cluster-scoped object that names a namespaced owner stays") {
+  for (auto how : {api::propagation::background, api::propagation::foreground}) {
+    setting s;
+    s.put(of::config_maps, "c");
+    s.put(of::nodes, "n", {owner("ConfigMap", "c"), owner("Node", "never")});
+    CHECK(s.rest());
+    s.remove(of::config_maps, "c", how);
+    CHECK(s.rest());
+    CHECK_FALSE(s.has(of::config_maps, "c"));
+    CHECK(s.has(of::nodes, "n"));
+    CHECK(s.w.events.at(0).message
+          == R"(ownerRef [apps/v1/ConfigMap, namespace: , name: c, uid: u-c] does not exist in )"
+             R"(namespace "")");
+  }
+}
+
+TEST_CASE("collector: an owner that is not found in one namespace may still exist in another") {
+  setting s;
+  s.put(of::pods, "p", {owner("ReplicaSet", "late")});
+  auto own = s.w.get(of::pods, ns, "p").meta;
+  auto other = own;
+  other.ns = "other";
+  other.uid = "u-other";
+  s.g.put(of::pods, other);
+  s.g.put(of::pods, own);
+  auto asked = s.g.questions();
+  REQUIRE(asked.size() == 2);
+  s.g.absent(asked[0]);
+  CHECK(s.g.state_of(other, other.owners[0]) == owner_state::absent);
+  CHECK(s.g.state_of(own, own.owners[0]) == owner_state::unknown);
 }
 
 TEST_CASE("collector: owners of unknown kinds are never taken for gone") {
