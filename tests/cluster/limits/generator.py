@@ -89,7 +89,8 @@ class Case:
 
     def build(self, size: int, counts: int = 1) -> Tree:
         """The sample with the field at that size; `counts` is for the replicas and the like on the way to it."""
-        root = at = copy.deepcopy(self.sample)
+        root = copy.deepcopy(self.sample)
+        at: Any = root
         workload: Tree = {}
         for step in self.steps:
             at.update(samples.BESIDE.get(step.field, {}))
