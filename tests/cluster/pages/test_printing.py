@@ -5,7 +5,7 @@ import re
 import subprocess
 import urllib.parse
 
-import yaml
+import yaml  # type: ignore
 
 from tests.harness import TROUPE, until
 

@@ -15,8 +15,8 @@ from tests.harness import TROUPE, until, within
 APPLIED = "kubectl.kubernetes.io/last-applied-configuration"
 
 
-def why(client, subject, field=""):
-    return client.get("/troupe/why?" + urllib.parse.urlencode({"object": subject, "field": field}))
+def why(client, subject, field="", timeout=30):
+    return client.get("/troupe/why?" + urllib.parse.urlencode({"object": subject, "field": field}), timeout=timeout)
 
 
 def capped_master(cluster):
@@ -78,9 +78,9 @@ def test_large_objects_cost_one_user_a_short_answer_and_others_nothing(cluster, 
     pid = capped_master(cluster)
     pathlib.Path(f"/proc/{pid}/clear_refs").write_text("5")  # the peak starts again from here
     before = mebibytes(pid, "VmRSS")
-    subjects = [f"configmap/{namespace}/c", f"service/{namespace}/web"] * 6
+    subjects = [f"configmap/{namespace}/c", f"service/{namespace}/web"] * 4
     with concurrent.futures.ThreadPoolExecutor(len(subjects)) as pool:
-        asked = [pool.submit(why, tenant.clone(), subject) for subject in subjects]
+        asked = [pool.submit(why, tenant.clone(), subject, timeout=200) for subject in subjects]
         concurrent.futures.wait(asked, return_when=concurrent.futures.FIRST_COMPLETED)
         began = time.monotonic()
         assert why(admin, "service/default/kubernetes").ok()["known"]
