@@ -93,6 +93,9 @@ class Trial:
         outcome.sent_bytes = len(body)
         try:
             _expect(created, 201)
+            if case.name.startswith("Pod/spec.containers.") and case.shape != "text":
+                with contextlib.suppress(Failed):  # probes and hooks act once it starts; many such pods never do
+                    until(lambda: b'"startedAt"' in self.tenant.get(path).body, 2, "the container starts")
             self.settle()
             _expect(self.tenant.get(f"/troupe/why?object={tree['kind'].lower()}/{self.namespace}/{samples.NAME}"), 200)
             if len(body) > LARGE_BYTES and not known:  # the API treats a field alike in all kinds
