@@ -12,6 +12,8 @@
 #include "actors/api/rules/checks.hpp"
 #include "actors/api/rules/rules.hpp"
 
+#include <algorithm>
+
 namespace troupe::pipeline {
 namespace {
 
@@ -78,7 +80,9 @@ void set_system_fields(context& c, json& tree) {
   if (is_definition(c))
     note_stored_version(tree);
   if (c.of.group.empty() && c.of.plural == "namespaces") {
-    tree["spec"]["finalizers"] = json::array({"kubernetes"});
+    auto& finalizers = tree["spec"]["finalizers"];
+    if (std::find(finalizers.begin(), finalizers.end(), json("kubernetes")) == finalizers.end())
+      finalizers.push_back("kubernetes");
     tree["status"] = {{"phase", "Active"}};
   }
   if (is_signing_request(c.of))

@@ -113,11 +113,17 @@ void check_node(const json& tree, const json* old, field_errors& out) {
                   "node updates may not change podCIDR except from \"\" to valid");
 }
 
-void check_namespace(const json& tree, const json*, field_errors& out) {
+void check_namespace(const json& tree, const json* old, field_errors& out) {
   const auto& finalizers = member(member(tree, "spec"), "finalizers");
-  for (std::size_t i = 0; i < finalizers.size(); ++i)
-    if (auto why = qualified_name(finalizers[i].get<std::string>()); !why.empty())
-      out.invalid((spec_path / "finalizers")[i], finalizers[i], why);
+  for (std::size_t i = 0; i < finalizers.size(); ++i) {
+    auto name = finalizers[i].get<std::string>();
+    auto standard = name == "kubernetes" || name == "orphan" || name == "foregroundDeletion";
+    if (auto why = qualified_name(name); !why.empty())
+      out.invalid((spec_path / "finalizers")[i], name, why);
+    else if (!old && !standard && name.find('/') == name.npos)
+      out.invalid(spec_path / "finalizers", name,
+                  "name is neither a standard finalizer name nor is it fully qualified");
+  }
 }
 
 void check_lease(const json& tree, const json*, field_errors& out) {

@@ -91,6 +91,8 @@ control::replace let_go(const views::name_space& ns) {
             {"kind", "Namespace"},
             {"metadata", {{"name", ns.meta.name}}},
             {"spec", {{"finalizers", std::move(left)}}}};
+  if (!ns.meta.finalizers.empty()) // /finalize replaces these too
+    body["metadata"]["finalizers"] = ns.meta.finalizers;
   return {.at = control::exactly(control::of::namespaces, ns.meta),
           .subresource = "finalize",
           .body = body.dump()};
