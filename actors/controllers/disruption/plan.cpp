@@ -49,7 +49,8 @@ result<std::int64_t> scale_of(const observed& o) {
 /// Fills in how many pods there should be, and how many of them healthy.
 result<void> set_goal(const observed& o, counts& to) {
   const auto& b = o.budget;
-  to.expected = static_cast<std::int64_t>(o.pods.size());
+  // A budget that names no number expects no pods, and so allows no eviction.
+  to.expected = b.min_available ? static_cast<std::int64_t>(o.pods.size()) : 0;
   if (needs_scale(b)) {
     OR_RETURN(to.expected, scale_of(o));
   }

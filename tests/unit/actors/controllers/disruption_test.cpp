@@ -83,7 +83,7 @@ TEST_CASE("disruption: what a budget allows") {
     {R"({"maxUnavailable":"100%"})", 2, 0, 2, 2, 0, 2},
     {R"({"maxUnavailable":1})", 0, 0, 3, 0, 0, 0}, // no pod, no controller
     {R"({"minAvailable":1})", 0, 0, 3, 0, 1, 0},
-    {R"({})", 2, 0, 2, 2, 0, 2},
+    {R"({})", 2, 0, 2, 0, 0, 0}, // without a number, nothing is allowed
   };
   for (const auto& r : rows) {
     CAPTURE(r.spec);
