@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 namespace troupe::rules {
 namespace {
@@ -88,6 +89,21 @@ const kind_rules& rules_of(const schema::resource& of) {
   return found == table.end() ? plain : *found;
 }
 
+field_errors update_errors(const schema::resource& of, const json& tree, const json& old,
+                           std::string_view subresource) {
+  field_errors out;
+  const auto& rules = rules_of(of);
+  check_metadata(tree, rules.name, out);
+  check_metadata_update(tree, old, out);
+  auto unseen = of.plural == "pods" && member(old, "metadata").contains("initializers"); // by nodes
+  // what was stored once stays valid: a status or a binding is no change of the spec
+  if (rules.check && subresource.empty())
+    rules.check(tree, unseen ? nullptr : &old, out);
+  if (rules.part && !subresource.empty())
+    rules.part(tree, old, subresource, out);
+  return out;
+}
+
 } // namespace
 
 void set_defaults(const schema::resource& of, json& tree) {
@@ -108,16 +124,21 @@ field_errors validate(const schema::resource& of, const json& tree) {
 
 field_errors validate_update(const schema::resource& of, const json& tree, const json& old,
                              std::string_view subresource) {
+  auto all = update_errors(of, tree, old, subresource);
+  constexpr std::size_t cut_off = 10'000; // no more are noted: old ones could hide a new one
+  if (all.empty()
+      || (all.causes().size() >= cut_off && member(tree, "spec") != member(old, "spec")))
+    return all;
+  // An object that was stored before a rule existed may keep what breaks it. Subresources other
+  // than status are not asked: they refuse some objects whatever is written.
+  const auto stored = update_errors(of, old, old, subresource == "status" ? subresource : "");
+  std::set<std::pair<std::string_view, std::string_view>> forgiven;
+  for (const auto& wrong : stored.causes())
+    forgiven.emplace(wrong.field, wrong.message);
   field_errors out;
-  const auto& rules = rules_of(of);
-  check_metadata(tree, rules.name, out);
-  check_metadata_update(tree, old, out);
-  auto unseen = of.plural == "pods" && member(old, "metadata").contains("initializers"); // by nodes
-  // what was stored once stays valid: a status or a binding is no change of the spec
-  if (rules.check && subresource.empty())
-    rules.check(tree, unseen ? nullptr : &old, out);
-  if (rules.part && !subresource.empty())
-    rules.part(tree, old, subresource, out);
+  for (const auto& wrong : all.causes())
+    if (!forgiven.contains({wrong.field, wrong.message}))
+      out.add(wrong);
   return out;
 }
 
