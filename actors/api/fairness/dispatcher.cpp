@@ -83,7 +83,8 @@ const dispatcher::known& dispatcher::classify(const authz::attributes& a) const 
 bool dispatcher::fits(const level& l, std::uint32_t seats) const {
   if (l.in_use + seats <= l.nominal || l.in_use == 0)
     return true;
-  if (l.with.borrows_limited && l.in_use + seats > l.nominal + l.nominal * l.with.borrowing / 100)
+  if (l.with.borrows_limited
+      && l.in_use + seats > l.nominal + std::uint64_t{l.nominal} * l.with.borrowing / 100)
     return false;
   std::uint64_t lent = 0;
   std::uint64_t borrowed = seats;
@@ -100,7 +101,7 @@ void dispatcher::seat(const ticket_ptr& t) {
   t->where = ticket::place::running;
   t->of->in_use += t->seats;
   ++t->of->running;
-  t->of->served += std::uint64_t{t->seats} * scale / std::max<std::uint64_t>(1, t->of->with.shares);
+  t->of->served += t->seats * scale / std::clamp<std::uint64_t>(t->of->with.shares, 1, scale);
 }
 
 answer dispatcher::arrive(const authz::attributes& a, const arrival& how) {

@@ -12,6 +12,7 @@ using rules::member;
 using rules::text_of;
 
 constexpr std::string_view account_prefix = "system:serviceaccount:";
+constexpr std::uint32_t largest_hand = 15; // that validation accepts; a stored one may be larger
 
 std::vector<std::string> texts(const json& list) {
   std::vector<std::string> out;
@@ -151,7 +152,7 @@ priority_level read_level(const json& object) {
   out.queues_requests = text_of(response, "type") == "Queue";
   const auto& queuing = member(response, "queuing");
   out.queues = std::max(1U, number(queuing, "queues", 64));
-  out.hand = std::clamp(number(queuing, "handSize", 8), 1U, out.queues);
+  out.hand = std::clamp(number(queuing, "handSize", 8), 1U, std::min(out.queues, largest_hand));
   out.queue_length = std::max(1U, number(queuing, "queueLengthLimit", 50));
   return out;
 }

@@ -1,6 +1,7 @@
 #include "actors/api/fairness/queues.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 namespace troupe::fairness {
 
@@ -22,13 +23,16 @@ std::vector<std::uint32_t> deal(std::uint64_t hash, std::uint32_t deck, std::uin
 }
 
 queue_set::queue_set(std::uint32_t queues, std::uint32_t hand, std::uint32_t length)
-    : queues_(queues), hand_(hand), length_(length) {}
+    : deck_(queues), hand_(hand), length_(length) {}
 
 bool queue_set::push(const ticket_ptr& t) {
-  auto cards = deal(t->flow, static_cast<std::uint32_t>(queues_.size()), hand_);
-  auto best = *std::min_element(cards.begin(), cards.end(), [&](auto a, auto b) {
-    return queues_[a].seats < queues_[b].seats;
-  });
+  auto seats_in = [&](std::uint32_t card) {
+    auto found = queues_.find(card);
+    return found == queues_.end() ? 0 : found->second.seats;
+  };
+  auto cards = deal(t->flow, deck_, hand_);
+  auto best = *std::min_element(cards.begin(), cards.end(),
+                                [&](auto a, auto b) { return seats_in(a) < seats_in(b); });
   auto& q = queues_[best];
   if (q.line.size() >= length_)
     return false;
@@ -43,46 +47,53 @@ bool queue_set::push(const ticket_ptr& t) {
   return true;
 }
 
-std::size_t queue_set::next() const {
-  auto best = queues_.size();
-  for (std::size_t i = 0; i < queues_.size(); ++i) {
-    auto at = (turn_ + i) % queues_.size();
-    if (!queues_[at].line.empty()
-        && (best == queues_.size()
-            || queues_[at].line.front()->start < queues_[best].line.front()->start))
-      best = at;
-  }
-  return best;
+std::uint32_t queue_set::next() const {
+  auto rank = [&](const auto& entry) {
+    const auto& line = entry.second.line;
+    return std::tuple{line.empty(), line.empty() ? 0 : line.front()->start, entry.first < turn_};
+  };
+  return std::min_element(queues_.begin(), queues_.end(),
+                          [&](const auto& a, const auto& b) { return rank(a) < rank(b); })
+    ->first;
 }
 
 const ticket_ptr* queue_set::front() const {
   if (waiting_ == 0)
     return nullptr;
-  return &queues_[next()].line.front();
+  return &queues_.at(next()).line.front();
 }
 
 ticket_ptr queue_set::pop() {
   auto at = next();
-  auto& q = queues_[at];
+  auto& q = queues_.at(at);
   auto out = std::move(q.line.front());
   q.line.pop_front();
   q.seats -= out->seats;
   now_ = std::max(now_, out->start);
-  turn_ = (at + 1) % queues_.size(); // of equals another one is first the next time
+  turn_ = at + 1; // of equals another one is first the next time
   --waiting_;
+  forget_idle();
   return out;
 }
 
 std::vector<ticket_ptr> queue_set::expire(instant now) {
   std::vector<ticket_ptr> out;
-  for (auto& q : queues_)
+  for (auto& [card, q] : queues_)
     while (!q.line.empty() && q.line.front()->deadline <= now) {
       out.push_back(std::move(q.line.front()));
       q.line.pop_front();
       q.seats -= out.back()->seats;
       --waiting_;
     }
+  forget_idle();
   return out;
+}
+
+/// An empty queue is kept only while it is ahead of others that wait.
+void queue_set::forget_idle() {
+  std::erase_if(queues_, [&](const auto& entry) {
+    return entry.second.line.empty() && (waiting_ == 0 || entry.second.served <= now_);
+  });
 }
 
 } // namespace troupe::fairness

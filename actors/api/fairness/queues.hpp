@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -32,7 +33,7 @@ std::vector<std::uint32_t> deal(std::uint64_t hash, std::uint32_t deck, std::uin
 
 /// Start-time fair queueing: a queue's next request starts, virtually, when the one before it was
 /// served; the earliest start goes first, so of queues that always have somebody waiting each is
-/// served as many seats as the others.
+/// served as many seats as the others. Memory and time follow the queues in use, not their number.
 class queue_set {
 public:
   queue_set(std::uint32_t queues, std::uint32_t hand, std::uint32_t length);
@@ -52,13 +53,15 @@ private:
     std::uint64_t seats = 0;  // of those in line
     std::uint64_t served = 0; // virtual time at which the last one that was let in will be served
   };
-  std::vector<queue> queues_;
+  std::map<std::uint32_t, queue> queues_; // those in use, by their number
+  std::uint32_t deck_;
   std::uint32_t hand_;
   std::uint32_t length_;
   std::size_t waiting_ = 0;
   std::uint64_t now_ = 0; // virtual: the start of the request served last
-  mutable std::size_t turn_ = 0;
-  std::size_t next() const;
+  std::uint32_t turn_ = 0;
+  std::uint32_t next() const; // requires that somebody waits
+  void forget_idle();
 };
 
 } // namespace troupe::fairness

@@ -3,12 +3,15 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 
 namespace troupe::rules {
 namespace {
 
 constexpr std::array<std::string_view, 9> all_verbs{
   "create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch"};
+constexpr std::int64_t most_queues = 10'000'000;
+constexpr int most_hand_bits = 60; // a hand is dealt from the bits of one hash
 
 void need(const json& of, const char* key, std::string_view why, const field_path& at,
           field_errors& out) {
@@ -78,16 +81,31 @@ void check_queues(const json& queues, const field_path& at, field_errors& out) {
     if (auto n = number_of(queues, key); n && *n <= 0)
       out.invalid(at / key, *n, "must be positive");
   auto hand = number_of(queues, "handSize").value_or(1);
-  if (auto all = number_of(queues, "queues"); all && *all > 0 && hand > *all)
+  auto all = number_of(queues, "queues").value_or(0);
+  if (all <= 0)
+    return;
+  if (all > most_queues)
+    out.invalid(at / "queues", all, "must not be greater than " + std::to_string(most_queues));
+  if (hand > all)
     out.invalid(at / "handSize", hand,
-                "should not be greater than queues (" + std::to_string(*all) + ")");
+                "should not be greater than queues (" + std::to_string(all) + ")");
+  else if (std::log2(all) * static_cast<double>(hand) > most_hand_bits)
+    out.invalid(at / "handSize", hand,
+                "required entropy bits of deckSize " + std::to_string(all) + " and handSize "
+                  + std::to_string(hand) + " should not be greater than "
+                  + std::to_string(most_hand_bits));
+}
+
+/// Of a limited level and of an exempt one.
+void check_shares(const json& of, const field_path& at, field_errors& out) {
+  if (auto n = number_of(of, "nominalConcurrencyShares"); n && *n < 0)
+    out.invalid(at / "nominalConcurrencyShares", *n, "must be a non-negative integer");
+  if (auto n = number_of(of, "lendablePercent"); n && (*n < 0 || *n > 100))
+    out.invalid(at / "lendablePercent", *n, "must be between 0 and 100, inclusive");
 }
 
 void check_limited(const json& limited, const field_path& at, field_errors& out) {
-  if (auto n = number_of(limited, "nominalConcurrencyShares"); n && *n < 0)
-    out.invalid(at / "nominalConcurrencyShares", *n, "must be a non-negative integer");
-  if (auto n = number_of(limited, "lendablePercent"); n && (*n < 0 || *n > 100))
-    out.invalid(at / "lendablePercent", *n, "must be between 0 and 100, inclusive");
+  check_shares(limited, at, out);
   if (auto n = number_of(limited, "borrowingLimitPercent"); n && *n < 0)
     out.invalid(at / "borrowingLimitPercent", *n, "if specified, must be a non-negative integer");
   const auto& response = member(limited, "limitResponse");
@@ -137,6 +155,7 @@ void check_priority_level(const json& tree, const json*, field_errors& out) {
     out.forbidden(spec_path / "limited", "must be nil if the type is not Limited");
   else if (type == "Limited")
     check_limited(limited, spec_path / "limited", out);
+  check_shares(member(spec, "exempt"), spec_path / "exempt", out);
 }
 
 } // namespace troupe::rules

@@ -3,6 +3,7 @@
 #include "config/base/random.hpp"
 
 #include <doctest/doctest.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <set>
@@ -59,6 +60,22 @@ TEST_CASE("fairness: a hand is of different queues, and small changes of the flo
   }
   CHECK(hands.size() > 990);
   CHECK(deal(5, 1, 1) == std::vector<std::uint32_t>{0});
+}
+
+TEST_CASE("fairness: a stored level with every number at its largest queues and serves") {
+  auto d = one_level(1, read_level(nlohmann::json::parse(R"({"metadata":{"name":"l"},"spec":{
+    "type":"Limited","limited":{"nominalConcurrencyShares":2147483647,"lendablePercent":2147483647,
+      "borrowingLimitPercent":2147483647,"limitResponse":{"type":"Queue","queuing":{
+        "queues":2147483647,"handSize":2147483647,"queueLengthLimit":2147483647}}}}})")));
+  auto running = d.arrive(person{"first"}.asks(), {}).place;
+  for (int i = 0; i < 100; ++i)
+    REQUIRE(d.arrive(person{std::to_string(i)}.asks(), {}).what == verdict::wait);
+  for (int i = 0; i < 100; ++i) {
+    d.done(running);
+    running = d.next();
+    REQUIRE(running);
+  }
+  CHECK(d.waiting() == 0);
 }
 
 TEST_CASE("fairness: seats are never more than the level's, and none is lost") {

@@ -366,3 +366,25 @@
 - rule: an account without a namespace is of the role binding's own
   of: role binding
   set: {/subjects: [{kind: ServiceAccount, name: robot}]}
+- rule: a priority level may have ten million queues
+  of: priority level
+  set: {/spec/limited/limitResponse: {type: Queue, queuing: {queues: 10000000, handSize: 2, queueLengthLimit: 2147483647}}}
+- rule: a priority level has no more queues than that
+  of: priority level
+  set: {/spec/limited/limitResponse: {type: Queue, queuing: {queues: 10000001, handSize: 1}}}
+  says: 'spec.limited.limitResponse.queuing.queues: Invalid value: 10000001: must not be greater than 10000000'
+- rule: a hand may take 60 bits
+  of: priority level
+  set: {/spec/limited/limitResponse: {type: Queue, queuing: {queues: 1024, handSize: 6}}}
+- rule: a hand takes no more than 60 bits
+  of: priority level
+  set: {/spec/limited/limitResponse: {type: Queue, queuing: {queues: 1025, handSize: 6}}}
+  says: >-
+    spec.limited.limitResponse.queuing.handSize: Invalid value: 6: required entropy bits of deckSize 1025
+    and handSize 6 should not be greater than 60
+- rule: an exempt level's shares are numbers like any level's
+  of: priority level
+  set: {/spec: {type: Exempt, exempt: {nominalConcurrencyShares: -1, lendablePercent: 101}}}
+  says:
+  - 'spec.exempt.nominalConcurrencyShares: Invalid value: -1: must be a non-negative integer'
+  - 'spec.exempt.lendablePercent: Invalid value: 101: must be between 0 and 100, inclusive'
