@@ -1,6 +1,7 @@
 #include "actors/api/rules/container.hpp"
 
 #include "actors/api/rules/names.hpp"
+#include "actors/api/rules/paths.hpp"
 #include "config/api/quantity.hpp"
 
 #include <algorithm>
@@ -98,6 +99,8 @@ void check_env_source(const json& from, const field_path& at, field_errors& out)
     check_field_ref(ref, at / "fieldRef", out);
   if (const auto& ref = member(from, "resourceFieldRef"); ref.is_object())
     check_resource_ref(ref, at / "resourceFieldRef", out);
+  if (const auto& ref = member(from, "fileKeyRef"); ref.is_object())
+    check_path(text_of(ref, "path"), path_rule::no_backstep, at / "fileKeyRef" / "path", out);
 }
 
 void check_env(const json& container, const field_path& at, field_errors& out) {
@@ -140,11 +143,9 @@ void check_mounts(const json& container, const container_context& c, const field
     else if (!paths.insert(path).second)
       out.invalid(here / "mountPath", path, "must be unique");
     auto sub = text_of(list[i], "subPath");
-    if (!sub.empty() && sub[0] == '/')
-      out.invalid(here / "subPath", sub, "must be a relative path");
-    else if (("/" + sub + "/").find("/../") != std::string::npos)
-      out.invalid(here / "subPath", sub, "must not contain '..'");
     auto expression = text_of(list[i], "subPathExpr");
+    check_path(sub, path_rule::relative, here / "subPath", out);
+    check_path(expression, path_rule::relative, here / "subPathExpr", out);
     if (!sub.empty() && !expression.empty())
       out.invalid(here / "subPathExpr", expression,
                   "subPathExpr and subPath are mutually exclusive");
@@ -153,6 +154,10 @@ void check_mounts(const json& container, const container_context& c, const field
       out.forbidden(here / "mountPropagation",
                     "Bidirectional mount propagation is available only to privileged containers");
   }
+  const auto& devices = member(container, "volumeDevices");
+  for (std::size_t i = 0; i < devices.size(); ++i)
+    check_path(text_of(devices[i], "devicePath"), path_rule::no_backstep,
+               (at / "volumeDevices")[i] / "devicePath", out);
 }
 
 /// What a node counts beside what Kubernetes knows: whole, and never more than there is.
@@ -237,11 +242,14 @@ void check_probe(const json& container, const char* kind, const field_path& at, 
     out.invalid(here / "successThreshold", probe["successThreshold"], "must be 1");
 }
 
-void check_security(const json& container, const field_path& at, field_errors& out) {
+void check_security(const json& container, const container_context& c, const field_path& at,
+                    field_errors& out) {
   const auto& security = member(container, "securityContext");
   for (const char* key : {"runAsUser", "runAsGroup"})
     check_id(security, key, at, out);
   check_seccomp(member(security, "seccompProfile"), at / "seccompProfile", out);
+  if (c.host_users && text_of(security, "procMount") == "Unmasked")
+    out.invalid(at / "procMount", "Unmasked", "`hostUsers` must be false to use `Unmasked`");
   if (member(security, "allowPrivilegeEscalation") == json(false)
       && member(security, "privileged") == json(true))
     out.invalid(at, security,
@@ -271,6 +279,8 @@ void check_seccomp(const json& profile, const field_path& at, field_errors& out)
     out.required(at / "localhostProfile", "must be set when seccomp type is Localhost");
   else if (!local && profile.contains("localhostProfile"))
     out.invalid(at / "localhostProfile", file, "can only be set when seccomp type is Localhost");
+  else if (local)
+    check_path(file, path_rule::relative, at / "localhostProfile", out);
 }
 
 void check_container(const json& container, container_context& c, const field_path& at,
@@ -289,7 +299,7 @@ void check_container(const json& container, container_context& c, const field_pa
   check_env(container, at, out);
   check_mounts(container, c, at, out);
   check_resources(container, at / "resources", out);
-  check_security(container, at / "securityContext", out);
+  check_security(container, c, at / "securityContext", out);
   auto sidecar = c.how == role::init && text_of(container, "restartPolicy") == "Always";
   for (const char* probe : {"livenessProbe", "readinessProbe", "startupProbe"}) {
     if (c.how == role::app || sidecar)

@@ -14,6 +14,7 @@ struct container_context {
   role how = role::app;
   const std::set<std::string>& volumes;
   bool host_network = false;
+  bool host_users = true; // false: the pod has a user namespace of its own
   std::set<std::string> names;
   std::set<std::string> host_ports;
 };

@@ -2,6 +2,7 @@
 #include "actors/api/rules/checks.hpp"
 #include "actors/api/rules/container.hpp"
 #include "actors/api/rules/names.hpp"
+#include "actors/api/rules/paths.hpp"
 #include "actors/api/rules/workload.hpp"
 #include "config/api/quantity.hpp"
 
@@ -18,25 +19,30 @@ void check_mode(const json& of, const char* key, const field_path& at, field_err
     out.invalid(at / key, *mode, "must be a number between 0 and 0777 (octal), both inclusive");
 }
 
-/// Whether a path goes up anywhere: a name may hold two dots.
-bool steps_back(const std::string& path) {
-  return ("/" + path + "/").find("/../") != std::string::npos;
+/// The files of a ConfigMap, a Secret or the downward API, as a volume or as a projected source.
+void check_items(const std::string& kind, const json& source, const field_path& at,
+                 field_errors& out) {
+  const auto& items = member(source, "items");
+  for (std::size_t i = 0; i < items.size(); ++i) {
+    auto here = (at / "items")[i];
+    if (kind != "downwardAPI" && text_of(items[i], "key").empty())
+      out.required(here / "key");
+    check_path(text_of(items[i], "path"), path_rule::volume_file, here / "path", out);
+    check_mode(items[i], "mode", here, out);
+  }
 }
 
-/// The keys of a ConfigMap or a Secret that become files.
-void check_items(const json& items, const field_path& at, field_errors& out) {
-  for (std::size_t i = 0; i < items.size(); ++i) {
-    if (text_of(items[i], "key").empty())
-      out.required(at[i] / "key");
-    auto path = text_of(items[i], "path");
-    if (path.empty())
-      out.required(at[i] / "path");
-    else if (path[0] == '/')
-      out.invalid(at[i] / "path", path, "must be a relative path");
-    else if (steps_back(path))
-      out.invalid(at[i] / "path", path, "must not contain '..'");
-    check_mode(items[i], "mode", at[i], out);
-  }
+void check_projected(const json& sources, const field_path& at, field_errors& out) {
+  for (std::size_t i = 0; i < sources.size(); ++i)
+    for (const auto& [kind, source] : sources[i].items()) {
+      auto here = at[i] / kind;
+      check_items(kind, source, here, out);
+      if (kind == "serviceAccountToken" || kind == "clusterTrustBundle")
+        check_path(text_of(source, "path"), path_rule::volume_file, here / "path", out);
+      for (const char* key : {"credentialBundlePath", "keyPath", "certificateChainPath"})
+        if (auto path = text_of(source, key); !path.empty())
+          check_path(path, path_rule::volume_file, here / key, out);
+    }
 }
 
 void check_volume(const json& volume, const field_path& at, field_errors& out) {
@@ -62,13 +68,15 @@ void check_volume(const json& volume, const field_path& at, field_errors& out) {
   need("nfs", "server");
   need("nfs", "path");
   need("csi", "driver");
-  if (kind == "hostPath" && steps_back(text_of(source, "path")))
-    out.invalid(at / kind / "path", text_of(source, "path"), "must not contain '..'");
+  if (kind == "hostPath")
+    check_path(text_of(source, "path"), path_rule::no_backstep, at / kind / "path", out);
+  if (kind == "gitRepo")
+    check_path(text_of(source, "directory"), path_rule::relative, at / kind / "directory", out);
   if (auto path = text_of(source, "path"); kind == "nfs" && !path.empty() && path[0] != '/')
     out.invalid(at / kind / "path", path, "must be an absolute path");
   check_mode(source, "defaultMode", at / kind, out);
-  if (kind == "configMap" || kind == "secret")
-    check_items(member(source, "items"), at / kind / "items", out);
+  check_items(kind, source, at / kind, out);
+  check_projected(member(source, "sources"), at / kind / "sources", out);
   auto limit = api::quantity::parse(text_of(source, "sizeLimit"));
   if (kind == "emptyDir" && limit && limit->negative())
     out.forbidden(at / kind / "sizeLimit", "SizeLimit field must be a valid resource quantity");
@@ -231,6 +239,7 @@ void check_containers(const json& spec, const std::set<std::string>& volumes, co
                       field_errors& out) {
   container_context c{.volumes = volumes,
                       .host_network = member(spec, "hostNetwork") == json(true),
+                      .host_users = member(spec, "hostUsers") != json(false),
                       .names = {},
                       .host_ports = {}};
   if (member(spec, "containers").empty())
@@ -340,6 +349,7 @@ void check_claiming_template(const json& tmpl, const json& claims, const field_p
   const auto& meta = member(tmpl, "metadata");
   check_labels(member(meta, "labels"), at / "metadata" / "labels", out);
   check_annotations(member(meta, "annotations"), at / "metadata" / "annotations", out);
+  check_profile_annotations(member(meta, "annotations"), at / "metadata" / "annotations", out);
   const auto& spec = member(tmpl, "spec");
   if (member(spec, "ephemeralContainers").empty())
     return check_claiming_pod_spec(spec, claims, at / "spec", out);

@@ -1,5 +1,6 @@
 // A pod, and the little of its spec that may still change.
 #include "actors/api/rules/kinds.hpp"
+#include "actors/api/rules/paths.hpp"
 #include "actors/api/rules/pod_running.hpp"
 
 #include <algorithm>
@@ -107,6 +108,8 @@ void check_pod_update(const json& tree, const json& old, field_errors& out) {
 
 void check_pod(const json& tree, const json* old, field_errors& out) {
   check_pod_spec(member(tree, "spec"), spec_path, out);
+  check_profile_annotations(member(member(tree, "metadata"), "annotations"),
+                            field_path{"metadata.annotations"}, out);
   if (old)
     return check_pod_update(tree, *old, out);
   check_runnable(member(tree, "spec"), out);
