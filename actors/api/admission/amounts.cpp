@@ -22,7 +22,7 @@ amounts amounts_of(const json& map) {
     return out;
   for (const auto& [name, value] : map.items())
     if (auto q = api::quantity::parse(value.is_string() ? value.get<std::string>() : value.dump()))
-      out.emplace(name, *q);
+      out.emplace(name, q->negative() ? api::quantity{} : *q); // it would make room
   return out;
 }
 

@@ -165,24 +165,6 @@ bool extended(const std::string& name) {
   return name.find('/') != name.npos && name.find("kubernetes.io/") == name.npos;
 }
 
-void check_resource_names(const json& map, const field_path& at, field_errors& out) {
-  constexpr std::array<std::string_view, 3> standard{"cpu", "ephemeral-storage", "memory"};
-  if (!map.is_object())
-    return;
-  for (const auto& [name, amount] : map.items()) {
-    if (name.find('/') == name.npos && !name.starts_with("hugepages-")
-        && std::find(standard.begin(), standard.end(), name) == standard.end()) {
-      out.invalid(at.key(name), name, "must be a standard resource type or fully qualified");
-      out.invalid(at.key(name), name, "must be a standard resource for containers");
-    }
-    auto q = extended(name) && amount.is_string()
-               ? api::quantity::parse(amount.get_ref<const std::string&>())
-               : result<api::quantity>{failure{}};
-    if (q && !q->whole())
-      out.invalid(at.key(name), amount, "must be an integer");
-  }
-}
-
 void check_resources(const json& container, const field_path& at, field_errors& out) {
   const auto& resources = member(container, "resources");
   const auto& limits = member(resources, "limits");
@@ -269,6 +251,24 @@ void check_ephemeral_fields(const json& container, const field_path& at, field_e
 }
 
 } // namespace
+
+void check_resource_names(const json& map, const field_path& at, field_errors& out) {
+  constexpr std::array<std::string_view, 3> standard{"cpu", "ephemeral-storage", "memory"};
+  if (!map.is_object())
+    return;
+  for (const auto& [name, amount] : map.items()) {
+    if (name.find('/') == name.npos && !name.starts_with("hugepages-")
+        && std::find(standard.begin(), standard.end(), name) == standard.end()) {
+      out.invalid(at.key(name), name, "must be a standard resource type or fully qualified");
+      out.invalid(at.key(name), name, "must be a standard resource for containers");
+    }
+    auto q = extended(name) && amount.is_string()
+               ? api::quantity::parse(amount.get_ref<const std::string&>())
+               : result<api::quantity>{failure{}};
+    if (q && !q->whole())
+      out.invalid(at.key(name), amount, "must be an integer");
+  }
+}
 
 void check_seccomp(const json& profile, const field_path& at, field_errors& out) {
   if (!profile.is_object())

@@ -19,6 +19,9 @@ struct container_context {
   std::set<std::string> host_ports;
 };
 
+/// The names in a map of requests or limits; extended resources must be whole numbers.
+void check_resource_names(const json& map, const field_path& at, field_errors& out);
+
 /// The seccomp profile of a container or of a pod.
 void check_seccomp(const json& profile, const field_path& at, field_errors& out);
 

@@ -314,6 +314,9 @@ void check_claiming_pod_spec(const json& spec, const json& claims, const field_p
   for (const auto& claim : claims)
     volumes.insert(text_of(member(claim, "metadata"), "name"));
   check_containers(spec, volumes, at, out);
+  for (const char* side : {"limits", "requests"})
+    check_amounts(member(member(spec, "resources"), side), at / "resources" / side, out);
+  check_amounts(member(spec, "overhead"), at / "overhead", out);
   check_scheduling(spec, at, out);
   check_form(spec, "serviceAccountName", dns_subdomain, at, out);
   check_form(spec, "nodeName", dns_subdomain, at, out);

@@ -102,8 +102,6 @@ void check_whole_pod(const json& spec, field_errors& out) {
   constexpr std::array<std::string_view, 3> supported{"cpu", pages_prefix, "memory"};
   const auto& resources = member(spec, "resources");
   auto at = spec_path / "resources";
-  for (const char* side : {"limits", "requests"})
-    check_amounts(member(resources, side), at / side, out);
   check_huge_pages(spec, spec_path, out);
   for (const auto& [name, amount] : member(resources, "requests").items()) {
     auto asked = amount_in(spec, "requests", name);

@@ -5,6 +5,7 @@
 #include "actors/api/rules/defaults.hpp"
 #include "actors/api/rules/kinds.hpp"
 #include "actors/api/rules/names.hpp"
+#include "actors/api/rules/runtime_class.hpp"
 #include "actors/api/rules/webhooks.hpp"
 
 #include <algorithm>
@@ -68,6 +69,7 @@ constexpr auto table = std::to_array<kind_rules>({
   {"networking.k8s.io", "ingresses", check_ingress},
   {"networking.k8s.io", "ingressclasses"},
   {"networking.k8s.io", "networkpolicies", check_network_policy, default_network_policy},
+  {"node.k8s.io", "runtimeclasses", check_runtime_class},
   {"policy", "poddisruptionbudgets", check_disruption_budget},
   {rbac, "clusterrolebindings", check_role_binding, default_role_binding, path_segment},
   {rbac, "clusterroles", check_role, nullptr, path_segment},

@@ -10,20 +10,24 @@ namespace {
 
 constexpr std::int64_t default_cpu = 100;                    // thousandths of a core
 constexpr std::int64_t default_memory = 200LL * 1024 * 1024; // bytes
+/// Amounts and a pod's sums lie between 0 and this (4 Pi): a negative one, or one that overflows
+/// when a node's pods are added up, would make room.
+constexpr std::int64_t largest_amount = std::int64_t{1} << 52;
 
 amounts read_amounts(reader at) {
   amounts out;
   at.fields([&](std::string_view name, reader value) {
     auto parsed = api::quantity::parse(value.is_text() ? value.text() : value.raw());
     if (parsed)
-      out.emplace(name, name == "cpu" ? parsed->milli() : parsed->units());
+      out.emplace(name, std::clamp<std::int64_t>(name == "cpu" ? parsed->milli() : parsed->units(),
+                                                 0, largest_amount));
   });
   return out;
 }
 
 void add(amounts& to, const amounts& more) {
   for (const auto& [name, n] : more)
-    to[name] += n;
+    to[name] = std::min(to[name] + n, largest_amount);
 }
 
 void raise(amounts& to, const amounts& floor) {

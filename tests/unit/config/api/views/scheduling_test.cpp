@@ -37,6 +37,12 @@ TEST_CASE("pod demand: the larger of init containers and the sum of containers, 
      2500},
     {"overhead",
      R"({"overhead":{"cpu":"50m"},"containers":[{"resources":{"requests":{"cpu":"1"}}}]})", 1050},
+    {"a negative overhead",
+     R"({"overhead":{"cpu":"-1k"},"containers":[{"resources":{"requests":{"cpu":"1"}}}]})", 1000},
+    {"a sum beyond 64 bits",
+     R"({"containers":[{"resources":{"requests":{"cpu":"9e15"}}},
+                       {"resources":{"requests":{"cpu":"9e15"}}}]})",
+     std::int64_t{1} << 52},
   };
   for (const auto& r : rows) {
     CAPTURE(r.what);

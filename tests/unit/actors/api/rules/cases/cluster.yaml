@@ -388,3 +388,17 @@
   says:
   - 'spec.exempt.nominalConcurrencyShares: Invalid value: -1: must be a non-negative integer'
   - 'spec.exempt.lendablePercent: Invalid value: 101: must be between 0 and 100, inclusive'
+- rule: a runtime class's overhead is not negative
+  of: runtime class
+  set: {/overhead: {podFixed: {cpu: "-1000"}}}
+  says: 'overhead.podFixed[cpu]: Invalid value: "-1k": must be greater than or equal to 0'
+- rule: a runtime class's overhead has whole devices
+  of: runtime class
+  set: {/overhead: {podFixed: {example.com/gpu: 500m}}}
+  says: 'overhead.podFixed[example.com/gpu]: Invalid value: "500m": must be an integer'
+- rule: a template's overhead and pod-level resources are not negative
+  of: deployment
+  set: {/spec/template/spec/overhead: {cpu: "-1"}, /spec/template/spec/resources: {requests: {cpu: "-1"}}}
+  says:
+  - 'spec.template.spec.resources.requests[cpu]: Invalid value: "-1": must be greater than or equal to 0'
+  - 'spec.template.spec.overhead[cpu]: Invalid value: "-1": must be greater than or equal to 0'

@@ -133,3 +133,4 @@ resource claim:
   apiVersion: resource.k8s.io/v1
   kind: ResourceClaim
   spec: {devices: {requests: [{name: one, exactly: {deviceClassName: gpu.example.com}}]}}
+runtime class: {apiVersion: node.k8s.io/v1, kind: RuntimeClass, handler: runc}
