@@ -132,10 +132,12 @@ json to_json(const rule& r) {
 }
 
 rules missing(const rules& held, const rules& wanted) {
+  constexpr std::size_t most_named = 2000; // they are only told, and compacting is quadratic
   rules out;
   for (const auto& w : wanted)
     for (auto& part : parts_of(w))
-      if (std::none_of(held.begin(), held.end(), [&](const rule& h) { return covers(h, part); }))
+      if (out.size() < most_named
+          && std::none_of(held.begin(), held.end(), [&](const rule& h) { return covers(h, part); }))
         out.push_back(std::move(part));
   return compacted(out);
 }

@@ -3,6 +3,7 @@
 #include "actors/api/pipeline/access.hpp"
 #include "actors/api/rules/checks.hpp"
 
+#include <algorithm>
 #include <set>
 
 namespace troupe::pipeline {
@@ -20,8 +21,32 @@ std::string quoted(const std::vector<std::string>& list) {
   return "[" + out + "]";
 }
 
+/// Whether the rules can be checked in bounded time and memory. Each is taken apart into every
+/// combination of its lists; about 150,000 of those with names of a usual length fit.
+bool fits_check(const authz::rules& wanted) {
+  constexpr double most_bytes = 32 << 20;
+  constexpr double bytes_of_one = 160; // beside its texts
+  double bytes = 0;
+  for (const auto& r : wanted) {
+    std::size_t texts = 0;
+    auto count = [&](const std::vector<std::string>& list) {
+      if (!list.empty())
+        texts += std::ranges::max(list, {}, &std::string::size).size();
+      return static_cast<double>(list.size());
+    };
+    auto objects = count(r.groups) * count(r.resources) * std::max(1.0, count(r.names));
+    auto combinations = count(r.verbs) * (objects + count(r.urls));
+    bytes += combinations * (bytes_of_one + static_cast<double>(texts));
+  }
+  return bytes <= most_bytes;
+}
+
 /// The asker holds all of `wanted`, in the namespace of the object.
 result<void> must_hold(const context& c, const authz::policy& roles, const authz::rules& wanted) {
+  if (!fits_check(wanted))
+    return forbidden(c, c.object_name,
+                     "the role has too many combinations of verbs, groups, resources and names to "
+                     "check that you hold them all: split it, or ask for the verb escalate or bind");
   auto held = authz::rules_of(c.request.from, c.request.ns, roles);
   auto lacks = authz::missing(held.list, wanted);
   if (lacks.empty())
