@@ -6,6 +6,7 @@
 #include "actors/api/pipeline/context.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "actors/kernel/actor.hpp"
+#include "config/base/contained.hpp"
 
 namespace troupe::aggregation {
 namespace {
@@ -31,7 +32,7 @@ using endpoint_ptr = std::shared_ptr<endpoint>;
 struct service {
   std::vector<endpoint_ptr> endpoints;
   group_version_ptr listed; // null: it is local
-  revision settled{};       // of a local one whose status says so
+  revision settled{};       // of a local one whose status says so, or of one that threw
 };
 
 struct aggregator_state {
@@ -51,10 +52,10 @@ void get(pointer self, const outbound::route& at, const std::string& target,
          const http::client::done& then, const std::string& unless_tag = {}) {
   const auto& with = self->state.with;
   auto what = read_for({"system:kube-aggregator", {"system:masters"}, {}}, target, with.proxies);
-  auto back = [me = caf::actor_cast<aggregator_actor>(self), self,
+  auto back = [me = caf::actor_cast<aggregator_actor>(self), self, target,
                then](const result<http::response>& r) {
-    kernel::tell(me, carry_on{[self, then, r] {
-                   then(r);
+    kernel::tell(me, carry_on{[self, target, then, r] {
+                   digested("an aggregated API's answer to " + target, [&] { then(r); });
                    look(self);
                  }});
   };
@@ -166,27 +167,31 @@ void write_if_leading(pointer self, const api::request& what) {
     });
 }
 
+void look_at_service(pointer self, const store::record& record, service& one,
+                     const store::view& view) {
+  const auto object = pipeline::read_tree(record.value);
+  availability now{true, "Local", "Local APIServices are always available"};
+  if (const auto& spec = rules::member(object, "spec"); is_remote(spec))
+    now = follow_remote(self, one, spec, view);
+  else
+    one = {};
+  auto write = status_write(record, now, self->now());
+  if (write)
+    write_if_leading(self, *write);
+  one.settled = write || one.listed ? revision{} : record.modified;
+}
+
 void look_at(pointer self, const store::view& view) {
   auto before = std::exchange(self->state.all, {});
   std::vector<group_version_ptr> remote;
   view.scan({.prefix = services_prefix(), .from = {}, .limit = 0}, [&](const auto& record) {
     const std::string key{record->key};
-    auto& one = self->state.all[key];
-    if (before[key].settled == record->modified) {
-      one.settled = record->modified;
-      return true;
-    }
-    const auto object = pipeline::read_tree(record->value);
-    availability now{true, "Local", "Local APIServices are always available"};
-    if (const auto& spec = rules::member(object, "spec"); is_remote(spec)) {
-      one = {std::move(before[key].endpoints), before[key].listed};
-      now = follow_remote(self, one, spec, view);
+    auto& one = self->state.all[key] = std::move(before[key]);
+    if (one.settled != record->modified
+        && !digested(key, [&] { look_at_service(self, *record, one, view); }))
+      one = {.endpoints = {}, .listed = nullptr, .settled = record->modified};
+    if (one.listed)
       remote.push_back(one.listed);
-    }
-    if (auto write = status_write(*record, now, self->now()))
-      write_if_leading(self, *write);
-    else if (!one.listed)
-      one.settled = record->modified;
     return true;
   });
   self->state.with.known->set(std::move(remote));

@@ -1,5 +1,7 @@
 #include "actors/api/auth/policy.hpp"
 
+#include "config/base/contained.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -97,14 +99,17 @@ void policy::put(const store::record_ptr& record) {
     auto& known = roles_[std::string{record->key}];
     if (known.from && known.from->modified == record->modified)
       return;
-    auto tree = json::parse(record->value, nullptr, false);
-    known = {record, tree.is_object() ? read_rules(tree.value("rules", json::array())) : rules{}};
+    known = {record, {}};
+    digested(record->key, [&] {
+      known.list = read_rules(json::parse(record->value).value("rules", json::array()));
+    });
   } else if (is_binding(record->key)) {
     auto& known = bindings_[std::string{record->key}];
     if (known.from && known.from->modified == record->modified)
       return;
     unlist(known.what);
-    known = {record, read_binding(*record)};
+    known = {record, {}};
+    digested(record->key, [&] { known.what = read_binding(*record); });
     for (const auto& s : known.what.subjects)
       by_subject_[scoped(s.key, known.what.ns)].push_back(&known.what);
   }

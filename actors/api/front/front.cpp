@@ -10,6 +10,7 @@
 #include "actors/api/pipeline/change.hpp"
 #include "actors/api/pipeline/pipeline.hpp"
 #include "actors/kernel/trace/asker.hpp"
+#include "config/base/contained.hpp"
 #include "config/bootstrap/flow.hpp"
 
 #include <algorithm>
@@ -192,10 +193,13 @@ void serve(pointer self, http::request what, const http::responder& to) {
       auto answer = late ? api::status_of(pipeline::out_of_time(), {})
                     : r  ? std::move(r->answer)
                          : api::status_of(r.error(), {});
-      r ? seen->ended(answer.code, &answer) : seen->lost(r.error());
-      auto out = http::unless_known(reply(*kinds, target, wanted, std::move(answer)), known);
-      out.fields.add("Audit-Id", seen->id());
-      to.answer(std::move(out));
+      auto send = [&] {
+        r ? seen->ended(answer.code, &answer) : seen->lost(r.error());
+        auto out = http::unless_known(reply(*kinds, target, wanted, std::move(answer)), known);
+        out.fields.add("Audit-Id", seen->id());
+        to.answer(std::move(out));
+      };
+      (void)contained(send, [&] { return "answering " + target.substr(0, target.find('?')); });
     });
 }
 
@@ -236,7 +240,11 @@ front_actor spawn_front(const kernel::place& at, front_dependencies with) {
         return it ? it->now() : instant{};
       };
       return {
-        [self](const arrived& m) { serve(self, std::move(*m.what), m.to); },
+        [self](const arrived& m) { // a request that is dropped is answered with 500
+          const auto path = m.what->target.substr(0, m.what->target.find('?'));
+          (void)contained([&] { serve(self, std::move(*m.what), m.to); },
+                          [&] { return "the request for " + path; });
+        },
         [self](const drained& m) { go_on(self, m.what); },
         [self](const look_again& m) { go_on(self, m); },
       };

@@ -10,6 +10,7 @@
 #include "actors/api/front/state.hpp"
 #include "actors/api/http/mapping.hpp"
 #include "actors/api/pipeline/answer.hpp"
+#include "config/base/contained.hpp"
 #include "config/schema/sharing.hpp"
 
 namespace troupe::front {
@@ -105,9 +106,12 @@ http::fields head_for(const schema::resource& of, const api::wanted& answer) {
 } // namespace
 
 void go_on(pointer self, const watching_ptr& w) {
-  if (!hand_over(self, w))
+  auto room = false;
+  auto done = contained([&] { room = hand_over(self, w); },
+                        [&] { return "encoding a watch of " + w->form.of->qualified(); });
+  if (done && !room)
     return;
-  if (!w->news.ended)
+  if (done && !w->news.ended)
     return pull(self, w);
   w->out.end();
   close(self, w);

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "actors/api/pipeline/context.hpp"
+#include "config/base/contained.hpp"
 
 #include <mutex>
 
@@ -20,7 +21,7 @@ public:
   kept(const kept& other) : keys_(other.keys_), read_(other.read_) {}
   kept& operator=(const kept&) = delete;
 
-  /// In the order of their names.
+  /// In the order of their names; without those whose reading threw.
   std::vector<std::shared_ptr<const T>> in(const store::view& view) const {
     std::vector<store::record_ptr> now;
     view.scan(keys_, [&now](const store::record_ptr& record) {
@@ -30,7 +31,9 @@ public:
     const std::lock_guard guard{lock_};
     if (now != records_)
       follow(std::move(now));
-    return made_;
+    auto out = made_;
+    std::erase(out, nullptr);
+    return out;
   }
 
 private:
@@ -41,8 +44,11 @@ private:
       while (at < records_.size() && records_[at]->key < record->key)
         ++at;
       auto same = at < records_.size() && records_[at]->value == record->value;
-      made.push_back(same ? made_[at]
-                          : std::make_shared<const T>(read_(pipeline::read_tree(record->value))));
+      auto& one = made.emplace_back(same ? made_[at] : nullptr);
+      if (!same)
+        digested(record->key, [&] {
+          one = std::make_shared<const T>(read_(pipeline::read_tree(record->value)));
+        });
     }
     records_ = std::move(now);
     made_ = std::move(made);

@@ -1,6 +1,7 @@
 #include "actors/api/pipeline/kinds.hpp"
 
 #include "actors/api/pipeline/keys.hpp"
+#include "config/base/contained.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -41,11 +42,13 @@ served_kinds::known served_kinds::read(const store::record& record, const known*
   auto crd = json::parse(record.value, nullptr, false);
   if (!crd.is_object())
     return out;
-  out.state = state_of(crd);
-  if (before && before->state == out.state)
-    out.made = before->made;
-  else if (schema::is_established(crd))
-    out.made = schema::compile(crd, *built_in_);
+  digested(record.key, [&] {
+    out.state = state_of(crd);
+    if (before && before->state == out.state)
+      out.made = before->made;
+    else if (schema::is_established(crd))
+      out.made = schema::compile(crd, *built_in_);
+  });
   return out;
 }
 

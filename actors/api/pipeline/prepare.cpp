@@ -201,10 +201,10 @@ step prepare(const api::request& r, const store::view& view, const environment& 
   auto out = [&]() -> result<step> {
     try {
       return run(r, view, env);
-    } catch (
-      const json::exception& e) { // the shape of every body was checked: this is a fault of ours
-      return failure{.reason = reason::internal,
-                     .message = std::string{"preparing the request: "} + e.what()};
+    } catch (const json::exception&) {
+      if (!env.calls->waits() && !env.calls->failed())
+        throw; // every body's shape was checked: a fault of ours, which the caller logs
+      return unanswered(); // the run went on without a webhook's answer, and is void
     }
   }();
   if (env.calls->waits()) {

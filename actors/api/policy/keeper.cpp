@@ -2,6 +2,7 @@
 
 #include "actors/api/auth/authorize.hpp"
 #include "actors/kernel/actor.hpp"
+#include "config/base/contained.hpp"
 #include "config/bootstrap/flow.hpp"
 #include "config/bootstrap/policy.hpp"
 
@@ -116,8 +117,10 @@ void plan(pointer self) {
   s.next = 0;
   s.failed = false;
   for (const auto& w : s.wanted)
-    if (auto write = write_of(self, w))
-      s.writes.push_back(std::move(*write));
+    digested(key_of(kind_of(w).plural, w), [&] {
+      if (auto write = write_of(self, w))
+        s.writes.push_back(std::move(*write));
+    });
   s.there.clear();
   write_on(self);
 }

@@ -4,9 +4,12 @@
 #include "actors/api/pipeline/keys.hpp"
 #include "actors/api/worker/follow.hpp"
 #include "actors/api/worker/state.hpp"
+#include "config/base/contained.hpp"
 #include "config/bootstrap/flow.hpp"
 
 #include <nlohmann/json.hpp>
+
+#include <variant>
 
 namespace troupe::api_worker {
 namespace {
@@ -16,17 +19,23 @@ constexpr std::size_t backlog = 16; // messages behind which requests take turns
 constexpr duration look_every = 1s; // for those who wait too long
 
 /// The objects by key: what is configured is made of all of them.
-using objects = std::map<std::string, nlohmann::json>;
+using objects = std::map<std::string, std::variant<fairness::flow_schema, fairness::priority_level>>;
+
+objects::mapped_type read_flow_object(const nlohmann::json& tree) {
+  if (tree.at("kind").get<std::string>() == "FlowSchema")
+    return fairness::read_schema(tree);
+  return fairness::read_level(tree);
+}
 
 /// As a new cluster has it, until the store's objects are known.
 void configure(fairness::dispatcher& d, const objects& all) {
   std::vector<fairness::flow_schema> schemas;
   std::vector<fairness::priority_level> levels;
-  auto add = [&](const nlohmann::json& o) {
-    if (o.value("kind", "") == "FlowSchema")
-      schemas.push_back(fairness::read_schema(o));
+  auto add = [&](const objects::mapped_type& o) {
+    if (const auto* schema = std::get_if<fairness::flow_schema>(&o))
+      schemas.push_back(*schema);
     else
-      levels.push_back(fairness::read_level(o));
+      levels.push_back(std::get<fairness::priority_level>(o));
   };
   for (const auto& [key, o] : all)
     add(o);
@@ -34,15 +43,15 @@ void configure(fairness::dispatcher& d, const objects& all) {
     schemas.clear();
     levels.clear();
     for (const auto& o : bootstrap::flow_objects())
-      add(o);
+      add(read_flow_object(o));
   }
   d.configure(std::move(schemas), std::move(levels));
 }
 
 void put(objects& to, const store::record& record) {
-  auto tree = nlohmann::json::parse(record.value, nullptr, false);
-  if (tree.is_object())
-    to[std::string{record.key}] = std::move(tree);
+  const std::string key{record.key};
+  to.erase(key);
+  digested(key, [&] { to.emplace(key, read_flow_object(nlohmann::json::parse(record.value))); });
 }
 
 std::uint32_t seats_of(const api::request& r, const store::view& view) {

@@ -1,6 +1,7 @@
 #include "actors/api/worker/follow.hpp"
 
 #include "actors/api/worker/state.hpp"
+#include "config/base/contained.hpp"
 
 namespace troupe::api_worker {
 namespace {
@@ -21,7 +22,7 @@ void pull(pointer self, const follower_ptr& what, std::uint64_t subscription) {
       if (!news)
         return begin_again(self, what);
       for (const auto& c : news->list)
-        what->take(*c);
+        digested(c->key(), [&] { what->take(*c); });
       pull(self, what, subscription);
     });
 }
@@ -35,7 +36,7 @@ void begin_with(pointer self, const follower_ptr& what, const storage::followed&
         self->tell(self->state.with.hub, storage::unfollow{id});
         return begin_again(self, what);
       }
-      what->sync(*v->of);
+      digested(what->prefix, [&] { what->sync(*v->of); });
       pull(self, what, id);
     });
 }

@@ -8,6 +8,7 @@
 #include "actors/api/worker/outside.hpp"
 #include "actors/api/worker/state.hpp"
 #include "actors/kernel/trace/remark.hpp"
+#include "config/base/contained.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -65,7 +66,7 @@ void settle(const job_ptr& j, settled s) {
     go();
   if (auto* answer = std::get_if<api::response>(&s))
     answer->flow = j->at.mark;
-  auto then = std::move(j->then);
+  auto then = std::exchange(j->then, nullptr);
   then(std::move(s));
 }
 
@@ -427,13 +428,24 @@ at_once perform(pointer self, const job_ptr& j, order::run_parts o) {
   return std::nullopt;
 }
 
-/// Tells the core what came, and does what it orders for as long as that takes no waiting.
+/// Tells the core what came, and does what it orders for as long as that takes no waiting. An
+/// exception ends this request alone.
 void tell(pointer self, const job_ptr& j, event_t what) {
-  for (at_once next = std::move(what); next;) {
-    auto order = j->core.step(std::move(*next), self->now());
-    next = std::visit([&](auto&& o) { return perform(self, j, std::forward<decltype(o)>(o)); },
-                      std::move(order));
-  }
+  const auto& r = j->core.request();
+  auto done = contained(
+    [&] {
+      for (at_once next = std::move(what); next && j->then;) {
+        auto order = j->core.step(std::move(*next), self->now());
+        next = std::visit([&](auto&& o) { return perform(self, j, std::forward<decltype(o)>(o)); },
+                          std::move(order));
+      }
+    },
+    [&] {
+      auto about = r.resource.empty() ? r.path : r.resource + " " + r.ns + "/" + r.name;
+      return "the request of " + r.from.name + " for " + about;
+    });
+  if (!done && j->then)
+    settle(j, api::status_of(done.error(), r));
 }
 
 } // namespace

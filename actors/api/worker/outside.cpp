@@ -5,6 +5,7 @@
 #include "actors/api/outbound/clients.hpp"
 #include "actors/api/pipeline/change.hpp"
 #include "actors/api/worker/state.hpp"
+#include "config/base/contained.hpp"
 
 namespace troupe::api_worker {
 namespace {
@@ -45,7 +46,10 @@ struct posting {
 void begin_calls(pointer self, const round_ptr& r);
 
 void end_call(pointer self, const posting& p, const result<std::string_view>& body) {
-  p.what->hear(body);
+  if (auto read = contained([&] { p.what->hear(body); },
+                            [&] { return "reading the answer of " + p.what->asked().whom; });
+      !read)
+    p.what->hear(read.error());
   if (++p.in->heard == p.in->all.size())
     return p.in->then();
   begin_calls(self, p.in);
@@ -138,7 +142,12 @@ void convert_events(pointer self, pipeline::watch_plan plan,
   auto calls = std::make_shared<pipeline::outcalls>();
   auto run = [calls, plan = std::move(plan), all = std::move(all)] {
     calls->begin_run();
-    return pipeline::convert_events(*calls, plan, all);
+    result<std::vector<api::event>> out = failure{};
+    auto done = contained([&] { out = pipeline::convert_events(*calls, plan, all); },
+                          [&] { return "converting a watch of " + plan.prefix; });
+    if (!done)
+      out = done.error();
+    return out;
   };
   const storage::get_view any{.how = storage::get_view::freshness::any, .at = {}};
   self->ask(self->state.with.replica, any, events_within)

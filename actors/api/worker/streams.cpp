@@ -3,6 +3,7 @@
 #include "actors/api/worker/outside.hpp"
 #include "actors/api/worker/state.hpp"
 #include "actors/kernel/links/links.hpp"
+#include "config/base/contained.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -47,12 +48,22 @@ feed::change_ptr see(api_state& s, const std::shared_ptr<const store::change>& c
   return out;
 }
 
+/// An exception while its events are made ends this watch alone.
+void make_events(stream& st, const std::function<void()>& work) {
+  if (auto done = contained(work, [&] { return "a watch of " + st.plan.prefix; }); !done) {
+    st.ready.push_back({.what = api::event::kind::error, .of = nullptr, .why = done.error()});
+    st.ended = true;
+  }
+}
+
 /// The initial events come as they are asked for: a whole state is never in `ready`.
 void refill(stream& st) {
-  while (st.initial && !st.ended && st.ready.empty())
-    if (!pipeline::initial_events(*st.initial, st.plan, st.next_initial, max_batch,
-                                  [&](api::event e) { st.ready.push_back(std::move(e)); }))
-      st.initial = nullptr;
+  make_events(st, [&st] {
+    while (st.initial && !st.ended && st.ready.empty())
+      if (!pipeline::initial_events(*st.initial, st.plan, st.next_initial, max_batch,
+                                    [&](api::event e) { st.ready.push_back(std::move(e)); }))
+        st.initial = nullptr;
+  });
 }
 
 std::size_t body_bytes(const api::event& e) { return e.of && e.of->body ? e.of->body->size() : 0; }
@@ -172,14 +183,16 @@ void find_feed(pointer self, const stream_ptr& st, std::function<void(result<voi
 /// Makes events of what its feed has, about as many as one answer takes. A bookmark when it has all
 /// and it is time for one, and with the end of the watch's time: the client goes on from there.
 void read(stream& st, instant now) {
-  auto whole = st.of->news.read(st.place, [&st](const pipeline::seen_change& c) {
+  auto take = [&st](const pipeline::seen_change& c) {
     if (auto e = pipeline::event_of(c, st.plan)) {
       if (st.convert && e->what == api::event::kind::modified && !st.plan.converted->everything())
         st.before[e->of->meta.version] = c.before;
       st.ready.push_back(std::move(*e));
     }
     return st.ready.size() < max_batch;
-  });
+  };
+  auto whole = false;
+  make_events(st, [&] { whole = st.of->news.read(st.place, take); });
   auto last = st.until && now >= *st.until;
   auto news = st.place.at.after > st.bookmarked;
   auto due = last || (news && now - st.last_bookmark >= bookmark_every);
@@ -357,7 +370,8 @@ void look_for_gone_kinds(pointer self) {
   self->ask(self->state.with.replica, now, client::call_deadline)
     .then([self](result<storage::viewed> v) {
       if (v)
-        end_of_gone_kinds(self, *self->state.with.kinds->all(*v->of));
+        digested(pipeline::definitions_prefix(),
+                 [&] { end_of_gone_kinds(self, *self->state.with.kinds->all(*v->of)); });
     });
 }
 
