@@ -31,14 +31,13 @@ int code_in_every_kind(const json& spec) {
   const json nightly{{"schedule", "@daily"}, {"jobTemplate", {{"spec", {{"template", once}}}}}};
   api_world w;
   auto code = make(w, json{{"kind", "Pod"}, {"spec", spec}}.dump()).code;
-  for (const auto& one : {json{{"kind", "PodTemplate"}, {"template", always}},
-                          json{{"kind", "ReplicationController"}, {"spec", {{"template", always}}}},
-                          json{{"kind", "ReplicaSet"}, {"spec", kept}},
-                          json{{"kind", "Deployment"}, {"spec", kept}},
-                          json{{"kind", "StatefulSet"}, {"spec", kept}},
-                          json{{"kind", "DaemonSet"}, {"spec", kept}},
-                          json{{"kind", "Job"}, {"spec", {{"template", once}}}},
-                          json{{"kind", "CronJob"}, {"spec", nightly}}}) {
+  for (const auto& one :
+       {json{{"kind", "PodTemplate"}, {"template", always}},
+        json{{"kind", "ReplicationController"}, {"spec", {{"template", always}}}},
+        json{{"kind", "ReplicaSet"}, {"spec", kept}}, json{{"kind", "Deployment"}, {"spec", kept}},
+        json{{"kind", "StatefulSet"}, {"spec", kept}}, json{{"kind", "DaemonSet"}, {"spec", kept}},
+        json{{"kind", "Job"}, {"spec", {{"template", once}}}},
+        json{{"kind", "CronJob"}, {"spec", nightly}}}) {
     auto made = make(w, one.dump());
     CHECK_MESSAGE(made.code == code, made.text);
   }

@@ -1,4 +1,5 @@
-// A dry run answers as the real request would, and stores nothing. All kinds: tests/cluster/dry_run.
+// A dry run answers as the real request would, and stores nothing. All kinds:
+// tests/cluster/dry_run.
 #include "tests/support/api_world.hpp"
 
 #include <doctest/doctest.h>

@@ -14,10 +14,9 @@ void store_raw(support::api_world& w, const std::string& key, const std::string&
 TEST_CASE("contained: a request that throws is answered with 500, and watches go on") {
   lagging_master m;
   auto chain = std::make_shared<pipeline::admission_chain>();
-  chain->plugins.push_back(
-    {.name = "Greedy", .mutate = [](pipeline::admission&) -> result<void> {
-       throw std::bad_alloc{};
-     }});
+  chain->plugins.push_back({.name = "Greedy", .mutate = [](pipeline::admission&) -> result<void> {
+                              throw std::bad_alloc{};
+                            }});
   m.api = spawn_api(m.actors.at("greedy"), {.replica = m.replica,
                                             .hub = m.hub.hub,
                                             .catalog = m.world.catalog,
@@ -39,11 +38,11 @@ TEST_CASE("contained: a request that throws is answered with 500, and watches go
 TEST_CASE("contained: stored objects that cannot be read cost nobody else anything") {
   lagging_master m;
   m.actors.advance(1s); // the worker follows roles and flows
-  for (const char* kind : {"flowcontrol.apiserver.k8s.io/prioritylevelconfigurations",
-                           "flowcontrol.apiserver.k8s.io/flowschemas",
-                           "rbac.authorization.k8s.io/clusterroles",
-                           "rbac.authorization.k8s.io/clusterrolebindings",
-                           "apiextensions.k8s.io/customresourcedefinitions"})
+  for (const char* kind :
+       {"flowcontrol.apiserver.k8s.io/prioritylevelconfigurations",
+        "flowcontrol.apiserver.k8s.io/flowschemas", "rbac.authorization.k8s.io/clusterroles",
+        "rbac.authorization.k8s.io/clusterrolebindings",
+        "apiextensions.k8s.io/customresourcedefinitions"})
     store_raw(m.world, std::string{"/registry/"} + kind + "/odd.example.com",
               R"({"kind":7,"metadata":{"generation":"x"}})");
   m.arrive();
