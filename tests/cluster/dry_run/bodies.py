@@ -3,7 +3,7 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
-import yaml
+import yaml  # type: ignore[import]
 
 from tests.harness import JSON, PROTOBUF, YAML
 

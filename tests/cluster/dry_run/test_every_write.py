@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
-import yaml
+import yaml  # type: ignore[import]
 
 from tests.cluster.dry_run.bodies import as_text, in_each_encoding, merged
 from tests.harness import APPLY, JSON, JSON_PATCH, MERGE, PROTOBUF, STRATEGIC, until
