@@ -144,6 +144,13 @@ bool takes_own_port(const pod& p, const container_port& port, const node_facts& 
 }
 
 std::optional<waiting> forbidden(const pod& p, const node_facts& node) {
+  // Plans and statuses cost the square of this, and all containers are stopped at once.
+  constexpr std::size_t most_containers = 500;
+  if (auto count = p.init.size() + p.containers.size(); count > most_containers)
+    return waiting{"TooManyContainers", "the pod has " + std::to_string(count)
+                                          + " containers, and a node runs at most "
+                                          + std::to_string(most_containers)
+                                          + " in one pod: split it into several pods"};
   for (const auto& [name, value] : p.sysctls) {
     auto allowed = [&, plain = dotted(name)](const auto& one) { return matches(plain, one); };
     auto in = [&](const auto& list) { return std::any_of(list.begin(), list.end(), allowed); };

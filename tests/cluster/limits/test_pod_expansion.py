@@ -27,3 +27,12 @@ def test_many_large_config_maps(namespace, tenant):
         tenant.post(f"/api/v1/namespaces/{namespace}/configmaps", made).ok()
     env = [{"name": name, "valueFrom": {"configMapKeyRef": {"name": name, "key": "small"}}} for name in names]
     assert "that a pod names may have 32 MiB" in outcome(tenant, namespace, env=env)
+
+
+def test_thousands_of_containers(namespace, tenant):
+    pods = f"/api/v1/namespaces/{namespace}/pods"
+    containers = [{"name": f"c{i}", "image": "busybox:1.35"} for i in range(3000)]
+    tenant.post(pods, {"metadata": {"name": "p"}, "spec": {"containers": containers}}).ok()
+    until(lambda: tenant.get(pods + "/p").ok()["status"].get("reason") == "TooManyContainers", 60, "it is refused")
+    tenant.delete(pods + "/p").ok()
+    until(lambda: tenant.get(pods + "/p").status == 404, 60, "it is gone")
