@@ -168,7 +168,7 @@ def _hinted(refusal: Answer, size: int) -> int:
     message = refusal.json.get("message", "")
     if "Request entity too large" in message:
         return size // 2
-    if amounts := re.search(r"(\d+) [a-z ]+, more than the allowed (\d+)", message):
+    if amounts := re.search(r"with (\d+) [a-z ]+, more than the allowed (\d+)", message):
         return int(size * int(amounts[2]) / int(amounts[1]) * 0.98)
     limit = re.search(r"(?:more than|at most|between \d+ and|range \d+-|or equal to) ?(\d+)", message)
     return int(limit[1]) if limit else 0
