@@ -12,10 +12,15 @@ public:
   using std::logic_error::logic_error;
 };
 
+/// Apart from `invariant`, so that each check is a test and a call.
+[[noreturn, gnu::cold, gnu::noinline]] inline void break_invariant(const char* why) {
+  throw broken_invariant(why);
+}
+
 /// States what must hold. `why` names the rule, lower case, no full stop.
 inline void invariant(bool holds, const char* why) {
   if (!holds) [[unlikely]]
-    throw broken_invariant(why);
+    break_invariant(why);
 }
 
 } // namespace troupe

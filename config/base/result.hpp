@@ -10,20 +10,55 @@
 #include "config/base/failure.hpp"
 #include "config/base/invariant.hpp"
 
+#include <new>
 #include <optional>
+#include <type_traits>
 #include <utility>
 #include <variant>
 
 namespace troupe {
 
+namespace detail {
+
+// Calls instead of inline code: nearly every function passes failures on (docs/adr/0013).
+void make_failure(failure* at, failure&& from) noexcept;
+void make_failure(failure* at, const failure& from);
+void end_failure(failure& why) noexcept;
+
+} // namespace detail
+
 template <class T> class [[nodiscard]] result {
 public:
   using value_type = T;
 
-  result(T value) : held_(std::in_place_index<0>, std::move(value)) {}
-  result(failure why) : held_(std::in_place_index<1>, std::move(why)) {}
+  result(T value) : value_(std::move(value)), good_(true) {}
+  result(failure&& why) noexcept { detail::make_failure(&why_, std::move(why)); }
+  result(const failure& why) { detail::make_failure(&why_, why); }
 
-  bool has_value() const noexcept { return held_.index() == 0; }
+  result(result&& other) noexcept : good_(other.good_) {
+    if (good_)
+      ::new (static_cast<void*>(&value_)) T(std::move(other.value_));
+    else
+      detail::make_failure(&why_, std::move(other.why_));
+  }
+  result(const result& other) requires std::is_copy_constructible_v<T> : good_(other.good_) {
+    if (good_)
+      ::new (static_cast<void*>(&value_)) T(other.value_);
+    else
+      detail::make_failure(&why_, other.why_);
+  }
+  result& operator=(result other) noexcept {
+    this->~result();
+    return *::new (static_cast<void*>(this)) result(std::move(other));
+  }
+  ~result() {
+    if (good_)
+      value_.~T();
+    else
+      detail::end_failure(why_);
+  }
+
+  bool has_value() const noexcept { return good_; }
   explicit operator bool() const noexcept { return has_value(); }
 
   T& operator*() & { return value(); }
@@ -35,11 +70,11 @@ public:
   /// Requires has_value().
   T& value() & {
     invariant(has_value(), "the value of a failed result was taken");
-    return *std::get_if<0>(&held_);
+    return value_;
   }
   const T& value() const& {
     invariant(has_value(), "the value of a failed result was taken");
-    return *std::get_if<0>(&held_);
+    return value_;
   }
   T&& value() && { return std::move(value()); }
   T value_or(T other) const& { return has_value() ? value() : std::move(other); }
@@ -47,15 +82,19 @@ public:
   /// Requires !has_value().
   const failure& error() const& {
     invariant(!has_value(), "the failure of a good result was taken");
-    return *std::get_if<1>(&held_);
+    return why_;
   }
   failure&& error() && {
     invariant(!has_value(), "the failure of a good result was taken");
-    return std::move(*std::get_if<1>(&held_));
+    return std::move(why_);
   }
 
 private:
-  std::variant<T, failure> held_;
+  union { // a std::variant takes the compiler several times as long
+    T value_;
+    failure why_;
+  };
+  bool good_ = false;
 };
 
 template <> class [[nodiscard]] result<void> {
@@ -63,22 +102,17 @@ public:
   using value_type = void;
 
   result() = default;
-  result(failure why) : why_(std::move(why)) {}
+  result(failure&& why) noexcept : held_(std::move(why)) {}
+  result(const failure& why) : held_(why) {}
 
-  bool has_value() const noexcept { return !why_; }
+  bool has_value() const noexcept { return held_.has_value(); }
   explicit operator bool() const noexcept { return has_value(); }
-  void value() const { invariant(has_value(), "the value of a failed result was taken"); }
-  const failure& error() const& {
-    invariant(!has_value(), "the failure of a good result was taken");
-    return *why_;
-  }
-  failure&& error() && {
-    invariant(!has_value(), "the failure of a good result was taken");
-    return std::move(*why_);
-  }
+  void value() const { held_.value(); }
+  const failure& error() const& { return held_.error(); }
+  failure&& error() && { return std::move(held_).error(); }
 
 private:
-  std::optional<failure> why_;
+  result<std::monostate> held_{std::monostate{}};
 };
 
 } // namespace troupe

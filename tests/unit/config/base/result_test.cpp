@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include <memory>
+
 #include <string>
 
 namespace troupe {
@@ -54,6 +56,33 @@ TEST_CASE("failure: every reason maps to its Kubernetes name and code and back")
   }
   CHECK(http_code(reason::expired) == 410);
   CHECK(reason_of(409) == reason::already_exists);
+}
+
+TEST_CASE("result: copies, moves and assignments keep the content, and end each value once") {
+  auto counted = std::make_shared<int>(7);
+  const failure why{.reason = reason::conflict, .message = std::string(100, 'x'), .causes = {{"f"}}};
+  using shared = result<std::shared_ptr<int>>;
+  auto make = [&](bool good) { return good ? shared{counted} : shared{why}; };
+  for (bool first : {true, false})
+    for (bool second : {true, false}) {
+      const auto original = make(second);
+      auto copied = make(first);
+      auto moved = make(first);
+      copied = original;
+      moved = shared{original};
+      for (const auto& one : {shared{copied}, std::move(moved)})
+        CHECK((second ? one.value() == counted : one.error() == why));
+      CHECK(counted.use_count() == (second ? 3 : 1));
+    }
+  CHECK(counted.use_count() == 1);
+  static_assert(!std::is_copy_constructible_v<result<std::unique_ptr<int>>>);
+}
+
+TEST_CASE("result: it can be assigned a part of itself") {
+  result<std::vector<std::string>> list{std::vector<std::string>{std::string(100, 'x')}};
+  list = failure{.message = list->front()};
+  list = list.error();
+  CHECK(list.error().message == std::string(100, 'x'));
 }
 
 } // namespace
