@@ -32,7 +32,7 @@ public:
   template <class A, class Handle, class Q, class Then>
   void ask(const Handle& whom, Q question, Then then) {
     kernel::ask_outside(
-      system_, caf::actor_cast<caf::strong_actor_ptr>(whom), caf::make_message(std::move(question)),
+      system_, caf::actor_cast<caf::strong_actor_ptr>(whom), kernel::make_message(std::move(question)),
       [then = std::move(then)](caf::type_erased_tuple* content, const failure&) {
         bool fits = content != nullptr && content->size() == 1 && content->match_element<A>(0);
         then(fits ? &content->get_as<A>(0) : nullptr);

@@ -96,9 +96,8 @@ public:
   requires detail::understood_by<Handle, std::decay_t<M>>
   void tell(const Handle& dest, M&& message) {
     if (dest)
-      deliver(
-        *caf::actor_cast<caf::abstract_actor*>(dest),
-        caf::make_mailbox_element(address(), caf::message_id{}, {}, std::forward<M>(message)));
+      deliver(*caf::actor_cast<caf::abstract_actor*>(dest),
+              make_element(address(), caf::message_id{}, std::forward<M>(message)));
   }
 
   /// Asks; the answer or a failure comes within `deadline` (at most 24 h).
@@ -108,14 +107,13 @@ public:
                                                     duration deadline) {
     auto id = new_ask();
     deliver_ask(dest ? caf::actor_cast<caf::abstract_actor*>(dest) : nullptr,
-                caf::make_mailbox_element(address(), id, {}, std::forward<Q>(question)), deadline);
+                make_element(address(), id, std::forward<Q>(question)), deadline);
     return {*this, id.response_id()};
   }
 
   /// Tells itself later, on the scheduler's clock. The cause is kept.
   template <class M> void after(duration delay, M&& message) {
-    deliver_later(
-      delay, caf::make_mailbox_element(address(), caf::message_id{}, {}, std::forward<M>(message)));
+    deliver_later(delay, make_element(address(), caf::message_id{}, std::forward<M>(message)));
   }
 
   /// Takes over the duty to answer the current ask. Only within a handler that returns reply<A>.
@@ -249,7 +247,7 @@ requires detail::understood_by<Handle, std::decay_t<M>>
 void tell(const Handle& dest, M&& message) {
   if (dest)
     caf::actor_cast<caf::abstract_actor*>(dest)->enqueue(
-      caf::make_mailbox_element(nullptr, caf::message_id{}, {}, std::forward<M>(message)), nullptr);
+      make_element(nullptr, caf::message_id{}, std::forward<M>(message)), nullptr);
 }
 
 } // namespace troupe::kernel

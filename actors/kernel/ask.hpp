@@ -118,7 +118,7 @@ public:
     if (!open())
       return;
     if (r)
-      to_->send(caf::make_message(std::move(r).value()));
+      to_->send(kernel::make_message(std::move(r).value()));
     else
       to_->fail(std::move(r).error());
     to_.reset();

@@ -34,7 +34,7 @@ ask_and_wait(const process_ptr& process, const Handle& who, Q&& question, durati
   };
   auto w = std::make_shared<waiting>(); // the answer may come after we have left
   ask_outside(process->system(), caf::actor_cast<caf::strong_actor_ptr>(who),
-              caf::make_message(std::forward<Q>(question)),
+              kernel::make_message(std::forward<Q>(question)),
               [w](caf::type_erased_tuple* content, failure why) {
                 std::lock_guard lock{w->mutex};
                 w->answer = detail::take_answer<A>(content, std::move(why));

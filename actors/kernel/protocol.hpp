@@ -25,10 +25,10 @@
 // where `answer` takes an A, a failure or a result<A>. The asker sees one result<A>.
 #pragma once
 
+#include "actors/kernel/envelope.hpp"
 #include "config/base/result.hpp"
 
 #include <caf/allowed_unsafe_message_type.hpp>
-#include <caf/make_message.hpp>
 #include <caf/replies_to.hpp>
 #include <caf/result.hpp>
 
@@ -65,5 +65,19 @@ namespace caf {
 template <class T>
 requires troupe::kernel::local_message<T>
 struct allowed_unsafe_message_type<T> : std::true_type {
+};
+
+/// CAF's result, with the answer in an envelope of ours.
+template <troupe::kernel::own_message A> class result<A> {
+public:
+  template <class From>
+  requires std::is_constructible_v<A, std::decay_t<From>> result(From&& from) // NOLINT: implicit
+      : flag(rt_value), value(troupe::kernel::make_message(A(std::forward<From>(from)))) {}
+  result(error why) : flag(rt_error), err(std::move(why)) {} // NOLINT: implicit
+  result(delegated<A>) : flag(rt_delegated) {}               // NOLINT: implicit
+
+  result_runtime_type flag;
+  message value;
+  error err;
 };
 } // namespace caf

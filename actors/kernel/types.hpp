@@ -15,7 +15,6 @@
 #include "actors/kernel/protocol.hpp"
 
 #include <caf/deserializer.hpp>
-#include <caf/make_message.hpp>
 #include <caf/serializer.hpp>
 
 #include <map>
@@ -53,7 +52,7 @@ public:
            M value{};
            if (auto why = from(value))
              return why;
-           to = caf::make_message(std::move(value));
+           to = kernel::make_message(std::move(value));
            return caf::none;
          }});
   }

@@ -19,7 +19,7 @@ void ask(kernel::simulation& world, const Handle& who, Q question, duration dead
   };
   kernel::ask_outside(
     world.system(), caf::actor_cast<caf::strong_actor_ptr>(who),
-    caf::make_message(std::move(question)), [finish](caf::type_erased_tuple* content, failure why) {
+    kernel::make_message(std::move(question)), [finish](caf::type_erased_tuple* content, failure why) {
       finish(kernel::detail::take_answer<kernel::answer_of<Handle, Q>>(content, std::move(why)));
     });
   world.after(deadline, [finish] {

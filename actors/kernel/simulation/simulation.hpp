@@ -82,7 +82,7 @@ public:
                   "that is not its answer's type");
     result<A> out = failure{.reason = reason::timeout, .message = "no answer"};
     ask_raw(caf::actor_cast<caf::strong_actor_ptr>(who),
-            caf::make_message(std::forward<Q>(question)), deadline,
+            kernel::make_message(std::forward<Q>(question)), deadline,
             [&out](caf::type_erased_tuple* content, failure why) {
               out = detail::take_answer<A>(content, std::move(why));
             });
