@@ -1,18 +1,10 @@
 // Precompiled for every target of actors/ (and for nothing else).
 #pragma once
 
-#include "config/base/instances.hpp"
+#include "config/pch.hpp" // first: it says which templates are compiled elsewhere
+
+#include "actors/kernel/actor.hpp"
+#include "actors/kernel/inspect.hpp"
+#include "actors/kernel/pool.hpp"
 
 #include <caf/all.hpp>
-#include <nlohmann/json.hpp>
-
-#include <chrono>
-#include <functional>
-#include <map>
-#include <memory>
-#include <optional>
-#include <string>
-#include <string_view>
-#include <utility>
-#include <variant>
-#include <vector>

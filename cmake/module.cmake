@@ -1,13 +1,36 @@
 # The three kinds of target. USES names modules of ours and is the layering in the build
 # (tests/tidy checks the same table on the includes); LINKS names third-party targets.
 
-# With TROUPE_UNITY (release, CI) the compiler reads the sources of a target in groups, each group as
-# one file (docs/adr/0013). Names in anonymous namespaces therefore differ within a target; a source
-# that cannot live with others is named in ALONE.
+# troupe_group(TARGET NAME SOURCE...): the compiler reads these sources as one file. CMake's own unity
+# files name their sources by absolute paths, so no other checkout would find them in the compiler cache.
+function(troupe_group target name)
+  set(group ${CMAKE_CURRENT_BINARY_DIR}/${name}.group.cpp)
+  set(text "")
+  foreach(source ${ARGN})
+    get_filename_component(path ${source} ABSOLUTE)
+    cmake_path(IS_PREFIX PROJECT_BINARY_DIR ${path} generated)
+    if(generated)
+      file(RELATIVE_PATH path ${CMAKE_CURRENT_BINARY_DIR} ${path})
+    else()
+      file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${path})
+    endif()
+    string(APPEND text "#include \"${path}\"\n")
+  endforeach()
+  file(CONFIGURE OUTPUT ${group} CONTENT "${text}" @ONLY)
+  set_source_files_properties(${ARGN} PROPERTIES HEADER_FILE_ONLY ON)
+  target_sources(${target} PRIVATE ${group})
+endfunction()
+
+# With TROUPE_UNITY (release, CI) the sources of a target are one group (docs/adr/0013). Names in
+# anonymous namespaces therefore differ within a target; a source that cannot live with others is
+# named in ALONE.
 function(troupe_unity target alone)
-  if(TROUPE_UNITY)
-    set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 48)
-    set_source_files_properties(${alone} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  get_target_property(sources ${target} SOURCES)
+  list(FILTER sources INCLUDE REGEX "\\.cpp$")
+  list(REMOVE_ITEM sources "" ${alone})
+  list(LENGTH sources count)
+  if(TROUPE_UNITY AND count GREATER 1)
+    troupe_group(${target} ${target} ${sources})
   endif()
 endfunction()
 
@@ -102,6 +125,9 @@ function(troupe_protocol name)
     list(APPEND outputs ${made})
   endforeach()
   add_library(${name} STATIC ${outputs})
+  foreach(proto ${ARGN})
+    troupe_group(${name} ${proto} ${generated}/${proto}.pb.cc ${generated}/${proto}.grpc.pb.cc)
+  endforeach()
   target_include_directories(${name} SYSTEM PUBLIC ${generated})
   target_link_libraries(${name} PUBLIC PkgConfig::GRPC protobuf::libprotobuf)
   target_compile_options(${name} PRIVATE -w $<$<CONFIG:Release>:-O1>) # its time goes by far elsewhere

@@ -6,7 +6,7 @@ foreach(pch tests_pch tests_caf_pch)
   add_library(${pch} OBJECT support/pch.cpp)
   target_link_libraries(${pch} PUBLIC tests_main CAF::core nlohmann_json::nlohmann_json)
   target_compile_options(${pch} PRIVATE -O0)
-  target_precompile_headers(${pch} PRIVATE support/pch.hpp)
+  target_precompile_headers(${pch} PRIVATE <tests/support/pch.hpp>)
 endforeach()
 target_precompile_headers(tests_caf_pch PRIVATE <caf/all.hpp>)
 
