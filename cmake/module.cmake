@@ -89,8 +89,6 @@ function(troupe_test name)
   endif()
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
   target_link_libraries(${name} PRIVATE tests_main ${arg_USES} ${arg_LINKS})
-  target_compile_definitions(${name} PRIVATE TROUPE_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
-    TROUPE_BINARY_DIR="${PROJECT_BINARY_DIR}")
   if(arg_PCH)
     target_link_libraries(${name} PRIVATE CAF::core)
     troupe_precompiled(${name} tests_caf_pch)

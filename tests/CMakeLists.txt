@@ -1,6 +1,7 @@
 add_library(tests_main STATIC support/main.cpp)
 target_include_directories(tests_main PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/generated)
 target_compile_definitions(tests_main PUBLIC DOCTEST_CONFIG_SUPER_FAST_ASSERTS) # to compile, too
+target_compile_definitions(tests_main PRIVATE TROUPE_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 foreach(pch tests_pch tests_caf_pch)
   add_library(${pch} OBJECT support/pch.cpp)

@@ -2,6 +2,7 @@
 // found stays mended.
 #include "config/base/random.hpp"
 #include "tests/fuzz/surfaces.hpp"
+#include "tests/support/source_dir.hpp"
 
 #include <doctest/doctest.h>
 
@@ -20,7 +21,7 @@ constexpr int variations = 200; // of each file
 std::vector<std::string> corpus_of(const surface& s) {
   std::vector<fs::path> paths;
   for (const auto& entry :
-       fs::directory_iterator{fs::path{TROUPE_SOURCE_DIR} / "tests/fuzz/corpus" / s.name})
+       fs::directory_iterator{fs::path{source_dir()} / "tests/fuzz/corpus" / s.name})
     paths.push_back(entry.path());
   std::sort(paths.begin(), paths.end());
   std::vector<std::string> out;

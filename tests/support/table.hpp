@@ -3,6 +3,7 @@
 
 #include "config/codec/yaml.hpp"
 #include "config/schema/schema.hpp"
+#include "tests/support/source_dir.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
@@ -16,7 +17,7 @@ namespace troupe::support {
 
 /// The YAML of a file below tests/unit.
 inline nlohmann::json yaml_of(const std::string& file) {
-  std::ifstream in{std::string{TROUPE_SOURCE_DIR} + "/tests/unit/" + file};
+  std::ifstream in{source_dir() + "/tests/unit/" + file};
   std::stringstream text;
   text << in.rdbuf();
   auto read = codec::read_yaml(text.str());

@@ -1,5 +1,6 @@
 // The pages: all of them are found from the README, and what they name exists.
 #include "tests/tidy/source_tree.hpp"
+#include "tests/support/source_dir.hpp"
 
 #include <doctest/doctest.h>
 
@@ -76,7 +77,7 @@ bool is_there(const fs::path& path) {
 }
 
 TEST_CASE("tidy: every path that a page names exists") {
-  const fs::path root{TROUPE_SOURCE_DIR};
+  const fs::path root{source_dir()};
   for (const auto& file : sources()) {
     if (!is_page(file))
       continue;

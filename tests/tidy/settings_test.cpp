@@ -1,5 +1,6 @@
 // The settings' table against the code that follows them, and against docs/settings.md.
 #include "config/settings/settings.hpp"
+#include "tests/support/source_dir.hpp"
 #include "tests/tidy/source_tree.hpp"
 
 #include <doctest/doctest.h>
@@ -110,7 +111,7 @@ template <class T> void write_rows(std::ostream& out) {
 constexpr std::string_view begin_of_tables = "<!-- The rest is written by `tidy --rewrite`. -->";
 
 TEST_CASE("tidy: docs/settings.md lists the settings as they are") {
-  const auto path = std::string{TROUPE_SOURCE_DIR} + "/docs/settings.md";
+  const auto path = source_dir() + "/docs/settings.md";
   std::ostringstream was;
   was << std::ifstream{path}.rdbuf();
   auto head = was.str();

@@ -1,4 +1,5 @@
 #include "tests/tidy/source_tree.hpp"
+#include "tests/support/source_dir.hpp"
 
 #include <array>
 #include <cstdio>
@@ -9,7 +10,7 @@ namespace troupe::tidy {
 namespace fs = std::filesystem;
 namespace {
 
-const fs::path root{TROUPE_SOURCE_DIR};
+const fs::path root{source_dir()};
 
 bool is_text(const fs::path& path) {
   static constexpr std::array known = {".cpp", ".hpp",   ".c",   ".py",

@@ -2,6 +2,7 @@
 #include "actors/debug/replay/recorder.hpp"
 #include "actors/debug/replay/report.hpp"
 #include "config/pki/files.hpp"
+#include "tests/support/source_dir.hpp"
 
 #include <doctest/doctest.h>
 
@@ -117,7 +118,7 @@ TEST_CASE("tape: one that nobody fetches ends after a whole line") {
 
 TEST_CASE("replay: the kept recordings") {
   for (const auto& file : std::filesystem::directory_iterator{
-         TROUPE_SOURCE_DIR "/tests/unit/actors/debug/recordings"}) {
+         source_dir() + "/tests/unit/actors/debug/recordings"}) {
     INFO(file.path().string());
     auto run = replay(pki::read_file(file, 64U << 20).value());
     REQUIRE_MESSAGE(run, run.error().message);

@@ -3,6 +3,7 @@
 
 #include "config/codec/yaml.hpp"
 #include "runtime/host/files.hpp"
+#include "tests/support/source_dir.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -11,7 +12,7 @@ namespace troupe::stories {
 using nlohmann::json;
 
 inline json table(const std::string& file) {
-  return codec::read_yaml(runtime::text_of(TROUPE_SOURCE_DIR "/tests/unit/actors/volumes/" + file))
+  return codec::read_yaml(runtime::text_of(source_dir() + "/tests/unit/actors/volumes/" + file))
     .value();
 }
 

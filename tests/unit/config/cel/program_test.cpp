@@ -2,6 +2,7 @@
 #include "config/cel/program.hpp"
 #include "config/codec/yaml.hpp"
 #include "config/schema/structural.hpp"
+#include "tests/support/source_dir.hpp"
 #include "tests/unit/config/cel/case_files.hpp"
 
 #include <doctest/doctest.h>
@@ -13,7 +14,7 @@
 namespace troupe::cel {
 namespace {
 
-const std::string own_folder = TROUPE_SOURCE_DIR "/tests/unit/config/cel/";
+const std::string own_folder = source_dir() + "/tests/unit/config/cel/";
 
 /// The `self` of self.yaml.
 struct example final : inputs {
@@ -76,7 +77,7 @@ TEST_CASE("cel: each row comes out as it says") {
 }
 
 TEST_CASE("cel: the specification's cases") {
-  const std::filesystem::path folder = TROUPE_SOURCE_DIR "/../shared/cel";
+  const std::filesystem::path folder = source_dir() + "/../shared/cel";
   if (!std::filesystem::is_directory(folder)) {
     MESSAGE("skipped: there is no " << folder.string());
     return;

@@ -1,4 +1,5 @@
 #include "config/settings/settings.hpp"
+#include "tests/support/source_dir.hpp"
 
 #include <doctest/doctest.h>
 
@@ -40,7 +41,7 @@ TEST_CASE("settings: a dump is read back as the same value") {
 }
 
 TEST_CASE("settings: every key of the released program is read, and has the same default") {
-  auto path = std::string{TROUPE_SOURCE_DIR} + "/tests/unit/config/settings/released.yaml";
+  auto path = source_dir() + "/tests/unit/config/settings/released.yaml";
   auto all = load<up>({.file = path});
   REQUIRE_MESSAGE(all.has_value(), all.error().message);
   CHECK(*all == up{});

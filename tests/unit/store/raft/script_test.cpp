@@ -1,6 +1,7 @@
 // Every story in scripts/ must come out as it is written down; run with --rewrite after a
 // deliberate change.
 #include "script.hpp"
+#include "tests/support/source_dir.hpp"
 
 #include <doctest/doctest.h>
 
@@ -29,7 +30,7 @@ bool rewriting() { // doctest does not hand its arguments on
 TEST_CASE("scripts: every protocol story comes out as written") {
   std::vector<std::filesystem::path> stories;
   for (const auto& f :
-       std::filesystem::directory_iterator(TROUPE_SOURCE_DIR "/tests/unit/store/raft/scripts")) {
+       std::filesystem::directory_iterator(source_dir() + "/tests/unit/store/raft/scripts")) {
     if (f.path().extension() == ".txt")
       stories.push_back(f.path());
   }

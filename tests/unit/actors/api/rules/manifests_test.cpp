@@ -2,6 +2,7 @@
 // project: where their folder is absent there is nothing to test.
 #include "config/versions/manifest.hpp"
 #include "tests/support/api_world.hpp"
+#include "tests/support/source_dir.hpp"
 
 #include <doctest/doctest.h>
 
@@ -15,7 +16,7 @@ namespace {
 
 using namespace support;
 
-const std::filesystem::path folder{std::string{TROUPE_SOURCE_DIR} + "/../shared/manifests"};
+const std::filesystem::path folder{source_dir() + "/../shared/manifests"};
 
 std::string text_at(const json& tree, const char* pointer) {
   json::json_pointer at{pointer};

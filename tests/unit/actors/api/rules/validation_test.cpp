@@ -2,6 +2,7 @@
 // types of the causes and the words are Kubernetes'. Each row is a request to a whole API.
 #include "config/codec/yaml.hpp"
 #include "tests/support/api_world.hpp"
+#include "tests/support/source_dir.hpp"
 
 #include <doctest/doctest.h>
 
@@ -19,7 +20,7 @@ using namespace support;
 constexpr std::size_t least_rows = 200;
 
 json cases(const std::string& file) {
-  std::ifstream in{std::string{TROUPE_SOURCE_DIR} + "/tests/unit/actors/api/rules/cases/" + file};
+  std::ifstream in{source_dir() + "/tests/unit/actors/api/rules/cases/" + file};
   std::stringstream text;
   text << in.rdbuf();
   auto read = codec::read_yaml(text.str());
