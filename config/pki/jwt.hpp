@@ -1,5 +1,5 @@
-// JSON Web Tokens in compact form (RFC 7515): signed with ES256, read and checked with ES256 or
-// RS256. What the claims say is the caller's business.
+// JSON Web Tokens in compact form (RFC 7515): signed and checked by the algorithm of the key
+// (algorithm.hpp). What the claims say is the caller's business.
 #pragma once
 
 #include "config/pki/key.hpp"
@@ -11,7 +11,7 @@
 
 namespace troupe::pki {
 
-/// HEADER.CLAIMS.SIGNATURE; `claims` is JSON. Requires a private P-256 key.
+/// HEADER.CLAIMS.SIGNATURE; `claims` is JSON. Fails as key::sign() does.
 result<std::string> sign_jwt(const key& by, std::string_view claims);
 
 /// The claims, as JSON text, of a token that one of `keys` signed: the one that the header's `kid`
@@ -45,7 +45,7 @@ result<std::string> verify_jwt(std::string_view token, const std::vector<named_k
 /// A JWK Set (RFC 7517) of the public halves.
 std::string key_set(const std::vector<key>& keys);
 
-/// Every public key of a text with many (PEM), in order; empty if there is none.
+/// The keys and certificates' keys of a text with many (PEM) that can verify tokens, in order.
 std::vector<key> read_public_keys(std::string_view pem);
 
 /// The inverse of base64url(): nothing but the alphabet, no padding.

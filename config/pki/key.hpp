@@ -1,4 +1,4 @@
-// A key pair (ECDSA P-256) as a value: made, read, written as PEM, used to sign.
+// A key pair as a value: made (ECDSA P-256), read, written as PEM, used to sign.
 #pragma once
 
 #include "config/base/result.hpp"
@@ -16,8 +16,8 @@ class key {
 public:
   /// A new P-256 key pair from OpenSSL's generator.
   static result<key> generate();
-  /// Reads a private key (PKCS#8, SEC1, PKCS#1) or a public key (SubjectPublicKeyInfo) in PEM;
-  /// RSA is read too, for certificates that others made.
+  /// Reads a private key (PKCS#8, SEC1, PKCS#1) or a public key (SubjectPublicKeyInfo) in PEM,
+  /// of any kind.
   static result<key> from_pem(std::string_view pem);
   /// A public P-256 key by X and Y, as a JWK set has them. Fails when that is no point of the
   /// curve.
@@ -40,12 +40,12 @@ public:
   /// The `kid` that Kubernetes gives a service-account key: base64url of the SHA-256 of
   /// public_der().
   std::string id() const;
-  /// X and Y of a P-256 key, 32 bytes each, as a JWK set shows them. Fails for RSA.
+  /// X and Y of an ECDSA key, each of its curve's size, as a JWK set shows them. Fails for RSA.
   result<std::pair<std::string, std::string>> coordinates() const;
 
-  /// ES256 (RFC 7518 3.4): r and s, 32 bytes each. Requires a private P-256 key.
+  /// A token's signature (algorithm.hpp). Fails for a public key, or one of no algorithm.
   result<std::string> sign(std::string_view data) const;
-  /// Checks an ES256 signature, or RS256 when the key is RSA.
+  /// Checks what sign() makes.
   bool verify(std::string_view data, std::string_view signature) const;
 
   bool same_public(const key& other) const;

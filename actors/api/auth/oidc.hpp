@@ -37,7 +37,7 @@ struct oidc_user {
 /// Whether the token says that it is of this issuer.
 bool is_of(const oidc_issuer& by, std::string_view token);
 
-/// Fails with unauthorized; with unavailable when its key is none of `keys`: there may be newer
+/// Fails with unauthorized; with unavailable when none of `keys` verifies it: there may be newer
 /// ones.
 result<oidc_user> check(const oidc_issuer& by, std::string_view token, const oidc_keys& keys,
                         instant now);

@@ -1,5 +1,5 @@
 // Fetches the keys of an OpenID Connect issuer: by discovery, when somebody shows a token whose key
-// is not known, and seldom enough for whoever shows random ones.
+// is not known, seldom enough for whoever shows random ones, and from then on every minute.
 #pragma once
 
 #include "actors/api/auth/oidc.hpp"
