@@ -6,6 +6,5 @@ troupe_module(actors_bench
           troupe_watch.cpp etcd_target.cpp api_target.cpp session.cpp scale.cpp upkeep.cpp
           store_load.cpp store_bench.cpp watch_bench.cpp api_bench.cpp list_pods.cpp
           one_object.cpp
-  ALONE watch_bench.cpp api_bench.cpp scale.cpp upkeep.cpp api_target.cpp list_pods.cpp one_object.cpp
   USES actors_bench_core actors_kernel actors_kernel_asio actors_api_http actors_storage store_watch
        config_settings config_kubeconfig config_pki store_etcd runtime_host)

@@ -4,7 +4,8 @@
 namespace troupe::bench {
 namespace {
 
-constexpr std::uint64_t listed = 1000; // ConfigMaps in the namespace that is read and listed
+constexpr std::uint64_t listed_objects =
+  1000; // ConfigMaps in the namespace that is read and listed
 /// No constant: g++ 12 would follow its length into std::string, and warn of what never happens.
 const std::string collection = "/api/v1/namespaces/bench-read/configmaps";
 
@@ -27,7 +28,7 @@ std::string pod(const std::string& name) {
 }
 
 std::string one_of(std::size_t client, std::uint64_t n) {
-  auto which = random_source{client * 0x9e3779b97f4a7c15U + n}.below(listed);
+  auto which = random_source{client * 0x9e3779b97f4a7c15U + n}.below(listed_objects);
   return collection + "/config-" + std::to_string(which);
 }
 
@@ -39,7 +40,7 @@ api_case reading(std::string name, std::function<std::string(std::size_t, std::u
           }};
 }
 
-std::vector<api_case> cases() {
+std::vector<api_case> api_cases() {
   auto round = std::make_shared<std::atomic<std::uint64_t>>(0);
   return {
     {"create_configmap",
@@ -93,7 +94,7 @@ result<void> add_policies(session& all) {
 std::vector<std::string> api_cases(std::uint32_t config_maps) {
   std::vector<std::string> out = {"memory_idle",
                                   "memory_" + std::to_string(config_maps) + "_configmaps"};
-  for (const auto& c : cases())
+  for (const auto& c : api_cases())
     out.push_back(c.name);
   out.emplace_back(list_pods_case);
   out.emplace_back(policies_case);
@@ -110,7 +111,7 @@ result<std::vector<row>> run_api(const options& with) {
   }
   CHECK_RETURN(all->measure_memory(out));
   bool filled = false;
-  for (auto& c : cases()) {
+  for (auto& c : api_cases()) {
     if (with.only == policies_case && c.name == "create_pod") {
       CHECK_RETURN(add_policies(*all));
       c.name = policies_case;
@@ -120,7 +121,7 @@ result<std::vector<row>> run_api(const options& with) {
     if (!std::exchange(filled, true)) {
       CHECK_RETURN(all->create_namespace("bench-write"));
       CHECK_RETURN(all->create_namespace("bench-read"));
-      CHECK_RETURN(all->fill(listed, [&](std::size_t client, std::uint64_t n, finish to) {
+      CHECK_RETURN(all->fill(listed_objects, [&](std::size_t client, std::uint64_t n, finish to) {
         auto body = config_map("bench-read", "config-" + std::to_string(n), n);
         all->api().send(client + n, request_of(collection, std::move(body)), 201, std::move(to));
       }));

@@ -6,7 +6,7 @@
 namespace troupe::bench {
 namespace {
 
-constexpr duration deadline = 30s;
+constexpr duration api_deadline = 30s;
 
 /// Letters and digits: they stand in JSON as they are.
 const std::string& pool() {
@@ -60,7 +60,8 @@ result<std::unique_ptr<api_target>> api_target::reach(const troupe_members& of) 
 
 void api_target::send(std::size_t turn, http::request what, int code, finish to) {
   masters_[turn % masters_.size()]->send(
-    std::move(what), deadline, [this, code, to = std::move(to)](const result<http::response>& r) {
+    std::move(what), api_deadline,
+    [this, code, to = std::move(to)](const result<http::response>& r) {
       bool good = r.has_value() && r->code == code;
       if (!good) {
         std::lock_guard lock{mutex_};

@@ -13,7 +13,7 @@ const std::string pods_of_bench = "/api/v1/namespaces/bench-pods/pods"; // as in
 constexpr std::size_t others = 16;   // clients beside the list
 constexpr std::size_t answering = 0; // the master that is asked
 constexpr duration list_within = 60s;
-constexpr duration settle = 5s; // after the pods are made
+constexpr duration list_settle = 5s; // after the pods are made
 
 std::string name_of(std::uint64_t n) { return "pod-" + std::to_string(n); }
 
@@ -61,7 +61,7 @@ std::shared_ptr<listed> list(http::client& by, finish then) {
   return got;
 }
 
-struct listing {
+struct pod_listing {
   session& all;
   const options& with;
   patience& waiting;
@@ -75,17 +75,17 @@ struct listing {
   result<row> gets(const std::string& name, bool beside);
 };
 
-result<void> listing::fill_up_to(std::uint64_t count) {
+result<void> pod_listing::fill_up_to(std::uint64_t count) {
   auto first = std::exchange(pods, count);
   all.say("making " + std::to_string(count - first) + " pods");
   CHECK_RETURN(all.fill(count - first, [&](std::size_t client, std::uint64_t n, finish to) {
     all.api().send(client + n, request_of(pods_of_bench, pod_of(first + n)), 201, std::move(to));
   }));
-  return waiting.rest(settle);
+  return waiting.rest(list_settle);
 }
 
 /// The memory that the master took for it, in MiB.
-result<double> listing::list_once(histogram& took, row& into) {
+result<double> pod_listing::list_once(histogram& took, row& into) {
   OR_RETURN(auto before, memory_of(answers()));
   CHECK_RETURN(forget_peak(answers()));
   auto got = list(by, [](bool) {});
@@ -100,7 +100,7 @@ result<double> listing::list_once(histogram& took, row& into) {
   return mebibytes(peak - std::min(peak, before.rss_bytes));
 }
 
-result<row> listing::lists() {
+result<row> pod_listing::lists() {
   row out{.bench = "api", .name = list_pods_case, .clients = 1, .system = "troupe"};
   out.more = {{"list_mib", 0}, {"extra_mib", 0}};
   histogram took;
@@ -118,7 +118,7 @@ result<row> listing::lists() {
 }
 
 /// Of single pods, by others of the same master, while lists follow each other or while none does.
-result<row> listing::gets(const std::string& name, bool beside) {
+result<row> pod_listing::gets(const std::string& name, bool beside) {
   auto get = [this](std::size_t client, std::uint64_t n, finish to) {
     auto which = random_source{client * 0x9e3779b97f4a7c15U + n}.below(pods);
     all.api().send(answering, request_of(pods_of_bench + "/" + name_of(which)), 200,
@@ -148,7 +148,7 @@ result<void> measure_list_pods(session& all, const options& with, patience& wait
   http::client by{{.host = "127.0.0.1", .port = all.troupe_servers().all.at(answering).client_port},
                   tls};
   CHECK_RETURN(all.create_namespace("bench-pods"));
-  listing bench{.all = all, .with = with, .waiting = waiting, .by = by};
+  pod_listing bench{.all = all, .with = with, .waiting = waiting, .by = by};
   for (auto count : with.keys) {
     if (count <= bench.pods)
       return failure{.reason = reason::bad_request,

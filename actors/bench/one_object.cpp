@@ -17,7 +17,7 @@ constexpr std::size_t shaking_hands = 64; // at once
 constexpr duration open_within = 30s;     // one watch
 constexpr duration open_all_within = 10min;
 constexpr duration arrive_within = 30s; // one change, everywhere
-constexpr duration settle = 5s;
+constexpr duration watchers_settle = 5s;
 
 revision version_in(std::string_view event) {
   constexpr std::string_view before = "\"resourceVersion\":\"";
@@ -189,7 +189,7 @@ struct one_object {
 /// Opens all watches, and says what they cost the masters.
 result<void> one_object::begin() {
   auto pss = [this]() -> result<double> {
-    CHECK_RETURN(waiting.rest(settle));
+    CHECK_RETURN(waiting.rest(watchers_settle));
     OR_RETURN(auto now, all.memory_row(one_object_case, all.troupe_servers()));
     return static_cast<double>(now.pss_bytes) / 1024;
   };

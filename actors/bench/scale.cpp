@@ -9,10 +9,10 @@
 namespace troupe::bench {
 namespace {
 
-constexpr std::size_t value_bytes = 1024;
-constexpr std::size_t fillers = 64;
+constexpr std::size_t scale_value_bytes = 1024;
+constexpr std::size_t scale_fillers = 64;
 constexpr duration fill_within = 1h;
-constexpr duration settle = 5s;
+constexpr duration scale_settle = 5s;
 constexpr duration serve_within = 5min;
 constexpr std::size_t restarted = 2; // the third member
 constexpr int restarts = 3;
@@ -23,7 +23,7 @@ double seconds_since(clock::time_point from) {
   return std::chrono::duration<double>(clock::now() - from).count();
 }
 
-std::string key_of(std::uint64_t n) {
+std::string scale_key(std::uint64_t n) {
   char digits[20];
   std::snprintf(digits, sizeof digits, "%016llu", static_cast<unsigned long long>(n));
   return "/bench/big/" + std::string{digits};
@@ -46,15 +46,15 @@ result<row> measure_one(session& all, subject& of, std::uint64_t keys, patience&
   auto from = clock::now();
   auto first = of.filled;
   CHECK_RETURN(run_all(
-    keys - first, fillers,
+    keys - first, scale_fillers,
     [&](std::size_t client, std::uint64_t n, finish to) {
-      of.at->put(client + n, key_of(first + n), incompressible(value_bytes, first + n),
+      of.at->put(client + n, scale_key(first + n), incompressible(scale_value_bytes, first + n),
                  std::move(to));
     },
     waiting, fill_within));
   of.filled = keys;
   auto fill_s = seconds_since(from);
-  CHECK_RETURN(waiting.rest(settle));
+  CHECK_RETURN(waiting.rest(scale_settle));
   OR_RETURN(auto out, all.memory_row("scale_" + std::to_string(keys), *of.servers));
   std::vector<double> took;
   for (int i = 0; i < restarts; ++i) {
@@ -63,7 +63,7 @@ result<row> measure_one(session& all, subject& of, std::uint64_t keys, patience&
     CHECK_RETURN(all.wait_for_all());
   }
   std::sort(took.begin(), took.end());
-  CHECK_RETURN(waiting.rest(settle));
+  CHECK_RETURN(waiting.rest(scale_settle));
   OR_RETURN(auto after, memory_of(of.servers->processes.at(restarted).pid()));
   out.more = {{"keys", static_cast<double>(keys)},
               {"fill_s", fill_s},

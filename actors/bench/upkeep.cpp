@@ -14,7 +14,7 @@ namespace {
 using words = std::vector<std::string>;
 
 constexpr duration chore_within = 10min;
-constexpr std::size_t writers = 16; // beside the new member
+constexpr std::size_t upkeep_writers = 16; // beside the new member
 
 double seconds_of(duration d) { return std::chrono::duration<double>(d).count(); }
 
@@ -134,7 +134,7 @@ private:
 class busy_writers {
 public:
   explicit busy_writers(store_target& at) : to_(std::make_shared<shared>()) {
-    for (std::size_t i = 0; i < writers; ++i)
+    for (std::size_t i = 0; i < upkeep_writers; ++i)
       next(to_, at, i, 0);
   }
   busy_writers(const busy_writers&) = delete;
@@ -144,7 +144,7 @@ public:
   /// Ends them; all is done, or was given up, when it returns.
   result<histogram> end(patience& waiting) {
     to_->ended = true;
-    CHECK_RETURN(waiting.until([this] { return to_->resting == writers; }, 30s,
+    CHECK_RETURN(waiting.until([this] { return to_->resting == upkeep_writers; }, 30s,
                                "the writers beside the new member end"));
     std::lock_guard lock{to_->mutex};
     return to_->took;
@@ -165,7 +165,7 @@ private:
       return;
     }
     auto from = steady();
-    put_fresh(at, client + number, key_of(client + writers * (number % 64)), 512,
+    put_fresh(at, client + number, key_of(client + upkeep_writers * (number % 64)), 512,
               [to, &at, client, number, from](bool good) {
                 if (good) {
                   std::lock_guard lock{to->mutex};

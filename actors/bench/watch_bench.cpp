@@ -10,10 +10,10 @@ namespace {
 
 constexpr auto prefix = "/bench/watch/";
 constexpr std::uint64_t key_space = 1000;
-constexpr std::size_t value_bytes = 128;
+constexpr std::size_t watched_bytes = 128;
 constexpr std::size_t watchers_per_stream = 100; // at most
-constexpr duration start_within = 60s;
-constexpr duration arrive_within = 30s;     // after the last write
+constexpr duration watchers_start_within = 60s;
+constexpr duration events_arrive_within = 30s; // after the last write
 constexpr std::uint64_t most_open = 10'000; // writes under way: then the writer waits
 
 /// Writes at an even pace, in turn through all members; what has come back.
@@ -29,7 +29,7 @@ struct writes {
 void write_one(store_target& at, const std::shared_ptr<writes>& all) {
   auto n = all->begun++;
   auto now = steady();
-  at.put(n, prefix + std::to_string(n % key_space), stamped(now, value_bytes),
+  at.put(n, prefix + std::to_string(n % key_space), stamped(now, watched_bytes),
          [all, now](bool good) {
            {
              std::lock_guard lock{all->mutex};
@@ -72,7 +72,8 @@ result<void> begin_watchers(store_target& at, std::size_t count, const std::shar
              });
     first += share;
   }
-  CHECK_RETURN(waiting.until([&] { return *left == 0; }, start_within, "begin the watchers"));
+  CHECK_RETURN(
+    waiting.until([&] { return *left == 0; }, watchers_start_within, "begin the watchers"));
   if (!*good)
     return failure{.reason = reason::unavailable, .message = "begin the watchers: refused"};
   return {};
@@ -112,7 +113,7 @@ result<void> fan_out::run(store_target& at, const std::shared_ptr<tally>& seen,
       auto now = seen->now();
       return !now.ended.empty() || (all->open() == 0 && now.least >= all->good);
     },
-    arrive_within, "wait for the last changes"); // what is missing is counted
+    events_arrive_within, "wait for the last changes"); // what is missing is counted
   return waiting.rest(0ns);
 }
 

@@ -1,2 +1,1 @@
-troupe_module(actors_client SOURCES wire.cpp informer.cpp failover.cpp types.cpp USES config_api actors_kernel
-  ALONE failover.cpp)
+troupe_module(actors_client SOURCES wire.cpp informer.cpp failover.cpp types.cpp USES config_api actors_kernel)

@@ -22,7 +22,7 @@ struct failover_state {
   std::size_t current = 0;                 // turn of the one that answered last
   std::map<std::uint64_t, chosen> streams; // whose they are
 };
-using pointer = kernel::self_ptr<api_actor, failover_state>;
+using failover_pointer = kernel::self_ptr<api_actor, failover_state>;
 
 bool reads(const api::request& r) {
   return r.verb == api::verb::get || r.verb == api::verb::list || r.verb == api::verb::document;
@@ -36,21 +36,21 @@ bool elsewhere(const failure& why, bool reading) {
 /// What a master says that cannot serve; it did nothing.
 bool elsewhere(const api::response& answer) { return answer.code == 503 || answer.code == 507; }
 
-chosen choose(pointer self) {
+chosen choose(failover_pointer self) {
   auto all = self->state.servers();
   if (all.empty())
     return {};
   return {all[self->state.current % all.size()], self->state.current, all.size()};
 }
 
-void move_on(pointer self, const chosen& from) {
+void move_on(failover_pointer self, const chosen& from) {
   if (self->state.current == from.turn)
     ++self->state.current;
 }
 
 failure nobody_known() { return {.reason = reason::unavailable, .message = "no master is known"}; }
 
-void run(pointer self, std::shared_ptr<const call> what, kernel::promise<called> to,
+void run(failover_pointer self, std::shared_ptr<const call> what, kernel::promise<called> to,
          std::size_t tries) {
   auto at = choose(self);
   if (!at.server)
@@ -65,8 +65,8 @@ void run(pointer self, std::shared_ptr<const call> what, kernel::promise<called>
   });
 }
 
-void open(pointer self, std::shared_ptr<const open_watch> what, kernel::promise<watch_opened> to,
-          std::size_t tries) {
+void open(failover_pointer self, std::shared_ptr<const open_watch> what,
+          kernel::promise<watch_opened> to, std::size_t tries) {
   auto at = choose(self);
   if (!at.server)
     return to.answer(nobody_known());
@@ -85,7 +85,7 @@ void open(pointer self, std::shared_ptr<const open_watch> what, kernel::promise<
   });
 }
 
-api_actor::behavior_type behave(pointer self, api_servers servers) {
+api_actor::behavior_type behave_failover(failover_pointer self, api_servers servers) {
   self->state.servers = std::move(servers);
   return {
     [self](const call& m) -> kernel::reply<called> {
@@ -124,7 +124,7 @@ api_actor::behavior_type behave(pointer self, api_servers servers) {
 } // namespace
 
 api_actor spawn_failover(const kernel::place& at, api_servers servers) {
-  return kernel::spawn<api_actor, failover_state>(at, behave, std::move(servers));
+  return kernel::spawn<api_actor, failover_state>(at, behave_failover, std::move(servers));
 }
 
 } // namespace troupe::client

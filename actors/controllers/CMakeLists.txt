@@ -19,7 +19,6 @@ troupe_module(actors_controllers
           aggregated/local.cpp aggregated/survey.cpp aggregated/mirror.cpp collector/inquiry.cpp
           node_health/suspicion.cpp node_health/plan.cpp taint_eviction/plan.cpp
           endpoints/resolve.cpp endpoints/slices.cpp endpoints/legacy.cpp endpoints/mirror.cpp
-  ALONE endpoints/legacy.cpp node_health/plan.cpp taint_eviction/plan.cpp
   USES config_base config_api config_api_views config_codec config_pki config_schema)
 
 troupe_module(autoscaler
@@ -47,8 +46,7 @@ troupe_module(actors_controllers_shell
           aggregated/register.cpp aggregated/follower.cpp
           quota/register.cpp quota/recounter.cpp account_tokens/register.cpp event_ttl/register.cpp event_ttl/ender.cpp
           service_addresses/register.cpp affinity_eviction/register.cpp controllers.cpp
-  ALONE disruption/register.cpp node_health/register.cpp node_health/watcher.cpp taint_eviction/register.cpp
-        service_addresses/register.cpp
+  ALONE node_health/register.cpp taint_eviction/register.cpp service_addresses/register.cpp
   USES actors_controllers controllers_workloads actors_client actors_kernel config_schema config_settings autoscaler
   LINKS nlohmann_json::nlohmann_json)
 target_link_libraries(actors_controllers_shell PRIVATE controllers_volumes)

@@ -5,11 +5,9 @@ troupe_module(actors_kernel
           links/frame.cpp links/link_ends.cpp links/link_host.cpp links/link_peer.cpp links/link_receive.cpp links/links.cpp
           supervision/scope.cpp supervision/stable.cpp supervision/supervision.cpp supervision/supervisor.cpp
           trace/asker.cpp trace/remark.cpp trace/trace.cpp trace/trace_ring.cpp
-  ALONE supervision/supervisor.cpp
   USES config_base)
 
 add_subdirectory(links/asio)
 troupe_module(actors_kernel_simulated
   SOURCES simulation/simulated_network.cpp simulation/simulated_wires.cpp simulation/simulation.cpp
-  ALONE simulation/simulation.cpp
   USES actors_kernel)

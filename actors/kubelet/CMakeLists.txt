@@ -18,7 +18,6 @@ troupe_module(actors_kubelet
           pod/worker_prepare.cpp pod/worker_probes.cpp pod/worker_status.cpp pod/worker_tokens.cpp
           pod/worker_references.cpp pod/worker_variables.cpp pod/worker_disks.cpp disks/mounter.cpp disks/upkeep.cpp
           node/agent.cpp node/gauge.cpp recorder.cpp manager.cpp manager_room.cpp kubelet.cpp
-  ALONE pod/worker_start.cpp recorder.cpp
   USES actors_kubelet_pod actors_kernel actors_client config_api_views runtime_host)
 target_link_libraries(actors_kubelet PRIVATE kubelet_disks runtime_disks)
 
@@ -28,5 +27,4 @@ add_subdirectory(relief)
 # What the kubelet answers over HTTPS.
 troupe_module(actors_kubelet_server
   SOURCES server/access.cpp server/backends.cpp server/gate.cpp server/server.cpp server/streams.cpp
-  ALONE server/server.cpp
   USES actors_kubelet actors_api_http runtime_stream)

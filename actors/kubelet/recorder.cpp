@@ -41,7 +41,7 @@ struct recorder_state {
   std::size_t in_flight = 0;
   std::uint64_t clock = 0;
 };
-using pointer = kernel::self_ptr<recorder_interface, recorder_state>;
+using recorder_pointer = kernel::self_ptr<recorder_interface, recorder_state>;
 
 std::string key_of(const happened& e) {
   return e.kind + '\0' + e.uid + '\0' + e.field + '\0' + e.reason + '\0' + e.message;
@@ -92,9 +92,9 @@ void make_room(recorder_state& s) {
   });
 }
 
-void pump(pointer self);
+void pump(recorder_pointer self);
 
-void send(pointer self, const happened& e) {
+void send(recorder_pointer self, const happened& e) {
   auto& s = self->state;
   auto key = key_of(e);
   auto user = node_user(s.with.node);
@@ -126,7 +126,7 @@ void send(pointer self, const happened& e) {
     });
 }
 
-void pump(pointer self) {
+void pump(recorder_pointer self) {
   auto& s = self->state;
   while (s.in_flight < s.with.in_flight && !s.waiting.empty()) {
     auto next = std::move(s.waiting.front());
@@ -135,7 +135,7 @@ void pump(pointer self) {
   }
 }
 
-recorder_interface::behavior_type recorder(pointer self, const recorder_settings& with) {
+recorder_interface::behavior_type recorder(recorder_pointer self, const recorder_settings& with) {
   self->state.with = with;
   self->state.random = self->process().random("kubelet/events");
   return {

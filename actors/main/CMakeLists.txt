@@ -7,7 +7,6 @@ troupe_module(actors_main_up
 troupe_module(actors_main_master
   SOURCES master/master_parts.cpp master/control_plane.cpp master/bootstrap.cpp master/masters.cpp process/link_types.cpp
           master/renewal/plan.cpp master/renewal/renewer.cpp master/renewal/keeper.cpp
-  ALONE master/masters.cpp master/bootstrap.cpp
   USES actors_kernel actors_trace actors_storage actors_storage_etcd actors_client actors_api_worker actors_api_policy api_auth
        actors_controllers_shell
        actors_scheduler_shell config_pki config_settings
@@ -17,7 +16,6 @@ troupe_module(actors_main_master
 troupe_module(actors_main_join
   SOURCES join/token.cpp join/protocol.cpp join/machine.cpp join/ask.cpp join/door.cpp join/enter.cpp
           join/vacancy.cpp
-  ALONE join/enter.cpp
   USES actors_main_master actors_main_up actors_api_front api_auth config_settings config_pki
        config_kubeconfig config_codec config_api
   LINKS nlohmann_json::nlohmann_json)
@@ -35,7 +33,6 @@ troupe_module(actors_main
           commands/top.cpp commands/debug.cpp commands/replay.cpp commands/console.cpp commands/own_access.cpp
           commands/member.cpp commands/snapshot.cpp commands/recover.cpp commands/kube_apiserver.cpp commands/preflight.cpp
           commands/bench.cpp commands/convert.cpp commands/settings.cpp commands/options.cpp
-  ALONE commands/member.cpp commands/snapshot.cpp commands/why.cpp master/backups.cpp process/pages.cpp
   USES actors_trace why config_versions actors_main_up actors_main_master actors_main_join actors_bench actors_kernel_asio actors_storage_disk store_etcd store_seal_configuration actors_api_front
        actors_kubelet actors_kubelet_server actors_console actors_network actors_names actors_usage netd_balancer
        runtime_host runtime_containerd runtime_cri runtime_devices runtime_fake runtime_image runtime_preflight_survey actors_debug actors_kubelet_statics actors_kubelet_relief

@@ -12,6 +12,5 @@ troupe_module(actors_scheduler
 # The shell: who acts on it.
 troupe_module(actors_scheduler_shell
   SOURCES scheduler.cpp binder.cpp
-  ALONE binder.cpp
   USES actors_scheduler actors_client actors_kernel actors_controllers_shell
   LINKS nlohmann_json::nlohmann_json)

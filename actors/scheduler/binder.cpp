@@ -32,12 +32,12 @@ struct binder_state {
   std::size_t events = 0;
   std::map<std::string, std::string> refused; // what the pod's status says already, by uid
 };
-using pointer = kernel::self_ptr<binder_actor, binder_state>;
+using binder_pointer = kernel::self_ptr<binder_actor, binder_state>;
 
-void ask_for_more(pointer self);
+void ask_for_more(binder_pointer self);
 
 /// `bytes`: of the pod that it changes.
-void send(pointer self, const control::action& a, std::size_t bytes,
+void send(binder_pointer self, const control::action& a, std::size_t bytes,
           control::outbox::listener then) {
   self->state.out.send(*control::request_of(a), bytes, std::move(then));
 }
@@ -48,7 +48,7 @@ control::target pod_of(const pod_ref& p) {
 
 // -- events: told when there is room, never before bindings ------------------------
 
-void tell_events(pointer self) {
+void tell_events(binder_pointer self) {
   auto& s = self->state;
   while (s.events < most_events && !s.said.empty()) {
     auto e = std::move(s.said.front());
@@ -63,7 +63,7 @@ void tell_events(pointer self) {
   }
 }
 
-void say(pointer self, const pod_ref& p, control::emit::kind what, std::string why,
+void say(binder_pointer self, const pod_ref& p, control::emit::kind what, std::string why,
          std::string message) {
   auto& s = self->state;
   if (s.said.size() >= waiting_events)
@@ -79,7 +79,7 @@ void say(pointer self, const pod_ref& p, control::emit::kind what, std::string w
 
 // -- performing -------------------------------------------------------------------
 
-void bind(pointer self, const decision& d) {
+void bind(binder_pointer self, const decision& d) {
   auto& s = self->state;
   json body{{"apiVersion", "v1"},
             {"kind", "Binding"},
@@ -116,7 +116,8 @@ control::patch patch_for(const volume_order& order, const std::string& node) {
 }
 
 /// The scheduler sees by itself when the claims are bound.
-void ask_for_volumes(pointer self, const decision& d, const std::vector<volume_order>& orders) {
+void ask_for_volumes(binder_pointer self, const decision& d,
+                     const std::vector<volume_order>& orders) {
   auto& s = self->state;
   for (const auto& order : orders) {
     ++s.under_way;
@@ -131,7 +132,7 @@ void ask_for_volumes(pointer self, const decision& d, const std::vector<volume_o
 }
 
 /// `then`: whatever became of it.
-void perform_only(pointer self, const pod_ref& p, const control::action& a,
+void perform_only(binder_pointer self, const pod_ref& p, const control::action& a,
                   const std::function<void()>& then = {}) {
   ++self->state.under_way;
   send(self, a, p.bytes, [self, then](const result<client::called>&) {
@@ -143,7 +144,7 @@ void perform_only(pointer self, const pod_ref& p, const control::action& a,
 }
 
 /// Says in the pod's status why it waits, once for each reason.
-void tell_status(pointer self, const decision& d) {
+void tell_status(binder_pointer self, const decision& d) {
   auto& s = self->state;
   if (s.refused.size() >= most_refused)
     s.refused.clear();
@@ -168,7 +169,7 @@ void tell_status(pointer self, const decision& d) {
 }
 
 /// No node is kept for it any more.
-void forget_nomination(pointer self, const pod_ref& p) {
+void forget_nomination(binder_pointer self, const pod_ref& p) {
   perform_only(self, p,
                control::patch{.at = pod_of(p),
                               .body = json{{"status", {{"nominatedNodeName", nullptr}}}}.dump(),
@@ -177,7 +178,7 @@ void forget_nomination(pointer self, const pod_ref& p) {
 }
 
 /// It has to wait; others may have to make room.
-void refuse(pointer self, const decision& d) {
+void refuse(binder_pointer self, const decision& d) {
   tell_status(self, d);
   for (const auto& v : d.victims) {
     perform_only(self, v,
@@ -192,7 +193,7 @@ void refuse(pointer self, const decision& d) {
   say(self, d.pod, control::emit::kind::warning, "FailedScheduling", d.message);
 }
 
-void ask_for_more(pointer self) {
+void ask_for_more(binder_pointer self) {
   auto& s = self->state;
   if (s.asking || s.under_way + s.with.batch > s.with.binds_at_once || !self->fence())
     return;
@@ -218,7 +219,7 @@ void ask_for_more(pointer self) {
     });
 }
 
-void start(pointer self) {
+void start(binder_pointer self) {
   self->state.asking = true;
   self->ask(self->state.with.scheduler, begin{}, decide_deadline)
     .then([self](const result<kernel::done>& r) {
@@ -230,7 +231,7 @@ void start(pointer self) {
     });
 }
 
-binder_actor::behavior_type behave(pointer self, binder_settings with) {
+binder_actor::behavior_type behave_binder(binder_pointer self, binder_settings with) {
   self->state.with = std::move(with);
   self->state.random = self->process().random("scheduler/events");
   const auto& as = self->state.with;
@@ -242,7 +243,7 @@ binder_actor::behavior_type behave(pointer self, binder_settings with) {
 } // namespace
 
 binder_actor spawn_binder(const kernel::place& at, binder_settings with) {
-  return kernel::spawn<binder_actor, binder_state>(at, behave, std::move(with));
+  return kernel::spawn<binder_actor, binder_state>(at, behave_binder, std::move(with));
 }
 
 } // namespace troupe::scheduler

@@ -9,9 +9,9 @@
 namespace troupe::storage {
 namespace {
 
-constexpr duration look_every = 250ms;
+constexpr duration hub_look_every = 250ms;
 constexpr duration bookmark_every = 1s;
-constexpr duration revision_wait = 3s;    // for a revision that has not come here yet
+constexpr duration hub_revision_wait = 3s; // for a revision that has not come here yet
 constexpr duration abandoned_after = 90s; // nobody asked
 constexpr duration history_deadline = 30s;
 constexpr std::size_t history_page = 1000;
@@ -54,11 +54,11 @@ struct hub_state {
   instant next_bookmarks{};
   revision at_last_bookmarks{};
 };
-using pointer = kernel::self_ptr<hub_interface, hub_state>;
+using hub_pointer = kernel::self_ptr<hub_interface, hub_state>;
 
-void begin(pointer self, std::uint64_t id, kernel::promise<followed> to, instant deadline);
+void begin(hub_pointer self, std::uint64_t id, kernel::promise<followed> to, instant deadline);
 
-void forget(pointer self, std::uint64_t id) {
+void forget(hub_pointer self, std::uint64_t id) {
   auto& s = self->state;
   auto found = s.subscriptions.extract(id);
   if (!found)
@@ -77,7 +77,7 @@ failure expired(revision after) {
           .message = "changes after revision " + to_string(after) + " are compacted"};
 }
 
-void serve(pointer self, std::uint64_t id, subscription& sub, bool even_nothing) {
+void serve(hub_pointer self, std::uint64_t id, subscription& sub, bool even_nothing) {
   if (!sub.asked.open())
     return;
   if (sub.expired)
@@ -115,7 +115,7 @@ void serve(pointer self, std::uint64_t id, subscription& sub, bool even_nothing)
   }
 }
 
-void perform(pointer self, store::watch_plan plan) {
+void perform(hub_pointer self, store::watch_plan plan) {
   auto& all = self->state.subscriptions;
   std::vector<std::uint64_t> touched;
   for (auto& d : plan.deliver)
@@ -135,7 +135,8 @@ void perform(pointer self, store::watch_plan plan) {
 }
 
 /// Reads what is older than the window, then tries again behind it.
-void read_history(pointer self, std::uint64_t id, kernel::promise<followed> to, instant deadline) {
+void read_history(hub_pointer self, std::uint64_t id, kernel::promise<followed> to,
+                  instant deadline) {
   self->ask(self->state.with.replica, get_history{}, 5s).then([=](result<history_of> h) mutable {
     auto found = self->state.subscriptions.find(id);
     if (found == self->state.subscriptions.end())
@@ -177,7 +178,7 @@ void read_history(pointer self, std::uint64_t id, kernel::promise<followed> to, 
   });
 }
 
-void begin(pointer self, std::uint64_t id, kernel::promise<followed> to, instant deadline) {
+void begin(hub_pointer self, std::uint64_t id, kernel::promise<followed> to, instant deadline) {
   auto& s = self->state;
   auto sub = s.subscriptions.at(id);
   if (!s.hub) {
@@ -203,7 +204,7 @@ void begin(pointer self, std::uint64_t id, kernel::promise<followed> to, instant
   }
 }
 
-void retry_early(pointer self) {
+void retry_early(hub_pointer self) {
   auto early = std::move(self->state.early);
   self->state.early.clear();
   for (auto& w : early) {
@@ -219,7 +220,7 @@ void retry_early(pointer self) {
   }
 }
 
-void know(pointer self, revision last, revision compacted) {
+void know(hub_pointer self, revision last, revision compacted) {
   auto& s = self->state;
   s.hub = std::make_unique<store::watch_hub>(last, compacted, s.with.limits, s.with.bugs);
   retry_early(self);
@@ -227,14 +228,14 @@ void know(pointer self, revision last, revision compacted) {
 
 /// The replica speaks when it starts; a hub that was started again has to ask. What it publishes
 /// after its answer comes after the answer.
-void introduce(pointer self) {
+void introduce(hub_pointer self) {
   self->ask(self->state.with.replica, get_history{}, 5s).then([self](const result<history_of>& h) {
     if (h && !self->state.hub)
       know(self, h->of->last(), h->of->compacted());
   });
 }
 
-void look_around(pointer self) {
+void look_around(hub_pointer self) {
   auto now = steady(self);
   if (!self->state.hub)
     introduce(self);
@@ -255,10 +256,10 @@ void look_around(pointer self) {
   }
   for (auto id : abandoned)
     forget(self, id);
-  self->after(look_every, look{});
+  self->after(hub_look_every, look{});
 }
 
-kernel::reply<followed> take_follow(pointer self, const follow& m) {
+kernel::reply<followed> take_follow(hub_pointer self, const follow& m) {
   auto to = self->promise<followed>();
   auto id = self->state.next++;
   auto sub = std::make_shared<subscription>();
@@ -266,11 +267,11 @@ kernel::reply<followed> take_follow(pointer self, const follow& m) {
   sub->asked_at = steady(self);
   self->state.subscriptions.emplace(id, sub);
   ++self->state.followed[m.prefix];
-  auto deadline = steady(self) + revision_wait;
+  auto deadline = steady(self) + hub_revision_wait;
   if (!self->state.with.feeder)
     begin(self, id, to, deadline);
   else
-    self->ask(self->state.with.feeder, feed_at_once{m.prefix}, revision_wait)
+    self->ask(self->state.with.feeder, feed_at_once{m.prefix}, hub_revision_wait)
       .then([self, id, to, deadline](const result<feed_stands>& r) mutable {
         if (!self->state.subscriptions.contains(id))
           return;
@@ -282,7 +283,7 @@ kernel::reply<followed> take_follow(pointer self, const follow& m) {
   return to;
 }
 
-kernel::reply<changes> take_next(pointer self, const next_changes& m) {
+kernel::reply<changes> take_next(hub_pointer self, const next_changes& m) {
   auto found = self->state.subscriptions.find(m.subscription);
   if (found == self->state.subscriptions.end())
     return kernel::answer(
@@ -299,12 +300,12 @@ kernel::reply<changes> take_next(pointer self, const next_changes& m) {
   return to;
 }
 
-hub_interface::behavior_type behave(pointer self, hub_dependencies with) {
+hub_interface::behavior_type behave_hub(hub_pointer self, hub_dependencies with) {
   self->state.with = std::move(with);
   self->tell(self->state.with.feeder, feed_later{}); // those of an incarnation before are gone
   // Numbers of incarnations do not meet: a subscription of the one before is gone, not another's.
   self->state.next = (std::uint64_t{self->place().incarnation} << 32) + 1;
-  self->after(look_every, look{});
+  self->after(hub_look_every, look{});
   return {
     [self](const follow& m) { return take_follow(self, m); },
     [self](const next_changes& m) { return take_next(self, m); },
@@ -333,7 +334,7 @@ hub_interface::behavior_type behave(pointer self, hub_dependencies with) {
 
 hub_handles spawn_watch_hub(const kernel::place& at, hub_dependencies with) {
   auto spawned =
-    kernel::spawn<hub_interface, hub_state>(at.with_mailbox(131'072), behave, std::move(with));
+    kernel::spawn<hub_interface, hub_state>(at.with_mailbox(131'072), behave_hub, std::move(with));
   return {.hub = spawned, .feed = spawned};
 }
 

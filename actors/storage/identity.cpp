@@ -6,7 +6,7 @@
 namespace troupe::storage {
 namespace {
 
-std::string name_in(const std::string& directory) { return directory + "/identity"; }
+std::string identity_file_in(const std::string& directory) { return directory + "/identity"; }
 
 /// The number behind `key` at the text's front, up to the end of the line.
 std::optional<std::uint64_t> take_line(std::string_view& text, std::string_view key, int base) {
@@ -32,7 +32,7 @@ std::string hex(std::uint64_t n) {
 
 result<void> save_identity(wal::file_layer& files, const std::string& directory,
                            const store_identity& what) {
-  auto fresh = name_in(directory) + ".new";
+  auto fresh = identity_file_in(directory) + ".new";
   auto format = what.generation == 0 ? what.format : std::max(what.format, store_format);
   auto text = "troupe store format " + std::to_string(format) + "\ngroup " + hex(what.group) + "\n";
   if (what.generation != 0)
@@ -40,13 +40,13 @@ result<void> save_identity(wal::file_layer& files, const std::string& directory,
   OR_RETURN(auto file, files.create(fresh, 0));
   CHECK_RETURN(file->write_at(0, text));
   CHECK_RETURN(file->sync());
-  CHECK_RETURN(files.rename(fresh, name_in(directory)));
+  CHECK_RETURN(files.rename(fresh, identity_file_in(directory)));
   return files.sync_directory(directory);
 }
 
 result<std::optional<store_identity>> load_identity(wal::file_layer& files,
                                                     const std::string& directory) {
-  auto file = files.open(name_in(directory));
+  auto file = files.open(identity_file_in(directory));
   if (!file && file.error().reason == reason::not_found)
     return std::optional<store_identity>{};
   if (!file)
@@ -63,7 +63,8 @@ result<std::optional<store_identity>> load_identity(wal::file_layer& files,
   auto group = take_line(text, "group ", 16);
   auto generation = format == 2 ? take_line(text, "generation ", 10) : std::uint64_t{0};
   if (!format || *format == 0 || !group || !generation || !text.empty())
-    return failure{.reason = reason::internal, .message = name_in(directory) + " is damaged"};
+    return failure{.reason = reason::internal,
+                   .message = identity_file_in(directory) + " is damaged"};
   return std::optional{store_identity{
     .format = static_cast<std::uint32_t>(*format), .group = *group, .generation = *generation}};
 }

@@ -7,7 +7,7 @@
 namespace troupe::storage {
 namespace {
 
-constexpr duration deadline = 10s;
+constexpr duration raw_deadline = 10s;
 constexpr std::uint32_t most_records = 10'000;
 
 /// The reads that came since the last one was passed on.
@@ -64,7 +64,7 @@ void serve(raw_ptr self, gathered& waiting, get_view::freshness how) {
   if (waiting.empty())
     return;
   auto those = std::make_shared<gathered>(std::exchange(waiting, {}));
-  self->ask(self->state.replica, get_view{.how = how, .at = {}}, deadline)
+  self->ask(self->state.replica, get_view{.how = how, .at = {}}, raw_deadline)
     .then([self, those](const result<viewed>& from) { answer_from(self, from, *those); });
 }
 
@@ -85,7 +85,7 @@ kernel::reply<raw_committed> commit(raw_ptr self, const commit_raw& m) {
                                   .message = "commit to the store: only transactions without a "
                                              "fence come from other processes"});
   auto to = self->promise<raw_committed>();
-  self->ask(self->state.replica, transact{std::move(*what)}, deadline)
+  self->ask(self->state.replica, transact{std::move(*what)}, raw_deadline)
     .then([to](result<transacted> r) mutable {
       if (!r)
         return to.answer(std::move(r).error());
@@ -97,7 +97,7 @@ kernel::reply<raw_committed> commit(raw_ptr self, const commit_raw& m) {
   return to;
 }
 
-raw_interface::behavior_type behave(raw_ptr self, const replica_actor& replica) {
+raw_interface::behavior_type behave_raw(raw_ptr self, const replica_actor& replica) {
   self->state.replica = replica;
   self->state.lister = spawn_lister(self->place().child("lister").with_mailbox(16'384), replica);
   return {
@@ -132,7 +132,7 @@ raw_interface::behavior_type behave(raw_ptr self, const replica_actor& replica) 
 } // namespace
 
 raw_actor spawn_raw(const kernel::place& at, replica_actor replica) {
-  return kernel::spawn<raw_interface, raw_state>(at.with_mailbox(16'384), behave,
+  return kernel::spawn<raw_interface, raw_state>(at.with_mailbox(16'384), behave_raw,
                                                  std::move(replica));
 }
 

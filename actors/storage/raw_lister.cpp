@@ -84,7 +84,7 @@ void go_on(pointer self, const list_raw& what, kernel::promise<raw_listed> to) {
     });
 }
 
-lister_interface::behavior_type behave(pointer self, const replica_actor& replica) {
+lister_interface::behavior_type behave_lister(pointer self, const replica_actor& replica) {
   self->state.replica = replica;
   return {
     [self](const make_list& m) {
@@ -107,7 +107,7 @@ lister_interface::behavior_type behave(pointer self, const replica_actor& replic
 } // namespace
 
 lister_actor spawn_lister(const kernel::place& at, replica_actor replica) {
-  return kernel::spawn<lister_interface, lister_state>(at, behave, std::move(replica));
+  return kernel::spawn<lister_interface, lister_state>(at, behave_lister, std::move(replica));
 }
 
 result<std::vector<raw_record>> read_records(const raw_listed& from) {

@@ -10,11 +10,11 @@
 namespace troupe::storage {
 namespace {
 
-constexpr duration look_every = 250ms;
+constexpr duration raw_look_every = 250ms;
 constexpr duration hub_wait = 20s; // of one question to the hub
 constexpr duration hub_deadline = 30s;
 constexpr duration follow_deadline = 30s; // it may have to read history
-constexpr duration abandoned_after = 90s; // nobody asked
+constexpr duration raw_abandoned_after = 90s; // nobody asked
 constexpr std::uint32_t most_wait_ms = 60'000;
 constexpr std::uint32_t most_gather_ms = 1'000;
 
@@ -22,11 +22,11 @@ using store::feed_id;
 using store::follower_id;
 using store::stream_id;
 
-struct look {
+struct look_at_watches {
   using local_only = void;
 };
 /// A stream's changes have gathered long enough.
-struct gathered {
+struct raw_gathered {
   using local_only = void;
   stream_id on{};
 };
@@ -35,8 +35,8 @@ struct pump_feed {
   using local_only = void;
   feed_id id{};
 };
-using watch_interface =
-  raw_watch_actor::extend<proto::tell<look>, proto::tell<gathered>, proto::tell<pump_feed>>;
+using watch_interface = raw_watch_actor::extend<proto::tell<look_at_watches>,
+                                                proto::tell<raw_gathered>, proto::tell<pump_feed>>;
 
 struct waiting_follower {
   store::relay::joined as;
@@ -62,11 +62,11 @@ struct watch_state {
   std::map<feed_id, feed_state> feeds;
   std::map<stream_id, stream_state> streams;
 };
-using pointer = kernel::self_ptr<watch_interface, watch_state>;
+using raw_watch_pointer = kernel::self_ptr<watch_interface, watch_state>;
 
 // -- streams -------------------------------------------------------------------------------------
 
-void answer(pointer self, stream_id on, stream_state& s, bool marks) {
+void answer(raw_watch_pointer self, stream_id on, stream_state& s, bool marks) {
   s.answered = s.asked_at = steady(self);
   auto what = self->state.all.take(on, marks);
   auto to = std::exchange(s.asked, {});
@@ -76,7 +76,7 @@ void answer(pointer self, stream_id on, stream_state& s, bool marks) {
 }
 
 /// Answers what is asked if there is something to say and it is time.
-void deliver(pointer self, stream_id on) {
+void deliver(raw_watch_pointer self, stream_id on) {
   auto found = self->state.streams.find(on);
   if (found == self->state.streams.end() || !self->state.all.pending(on))
     return;
@@ -87,22 +87,22 @@ void deliver(pointer self, stream_id on) {
   if (due - s.gather / 4 <= steady(self)) // with the others: one frame's way for all
     return answer(self, on, s, false);
   s.scheduled = true;
-  self->after(due - steady(self), gathered{on});
+  self->after(due - steady(self), raw_gathered{on});
 }
 
-void deliver_all(pointer self, const std::vector<stream_id>& those) {
+void deliver_all(raw_watch_pointer self, const std::vector<stream_id>& those) {
   for (auto on : those)
     deliver(self, on);
 }
 
 /// Subscriptions of the hub that nobody needs any more.
-void drop_unused(pointer self) {
+void drop_unused(raw_watch_pointer self) {
   for (auto id : self->state.all.unused())
     if (auto f = self->state.feeds.extract(id); f && f.mapped().subscription != 0)
       self->tell(self->state.hub, unfollow{f.mapped().subscription});
 }
 
-void end_stream(pointer self, stream_id on) {
+void end_stream(raw_watch_pointer self, stream_id on) {
   self->state.all.leave(on, {});
   self->state.streams.erase(on);
   drop_unused(self);
@@ -112,7 +112,7 @@ void end_stream(pointer self, stream_id on) {
 
 /// How long changes may gather at the hub: as long as the least patient of `streams` lets them
 /// gather; without any, as `before`.
-duration gather_of(pointer self, const std::vector<stream_id>& streams, duration before) {
+duration gather_of(raw_watch_pointer self, const std::vector<stream_id>& streams, duration before) {
   std::optional<duration> out;
   for (auto on : streams)
     if (auto s = self->state.streams.find(on); s != self->state.streams.end())
@@ -120,7 +120,7 @@ duration gather_of(pointer self, const std::vector<stream_id>& streams, duration
   return out.value_or(before);
 }
 
-void pump(pointer self, feed_id id) {
+void pump(raw_watch_pointer self, feed_id id) {
   auto subscription = self->state.feeds.at(id).subscription;
   self
     ->ask(self->state.hub, next_changes{.subscription = subscription, .wait = hub_wait},
@@ -145,7 +145,7 @@ void pump(pointer self, feed_id id) {
     });
 }
 
-void begin(pointer self, feed_id id, const follow& what) {
+void begin(raw_watch_pointer self, feed_id id, const follow& what) {
   self->state.feeds[id] = {};
   self->ask(self->state.hub, what, follow_deadline).then([self, id](const result<followed>& r) {
     auto found = self->state.feeds.find(id);
@@ -180,7 +180,7 @@ failure no_stream() {
   return {.reason = reason::gone, .message = "there is no such stream (any more)"};
 }
 
-kernel::reply<raw_followed> take_follow(pointer self, const follow_raw& m) {
+kernel::reply<raw_followed> take_follow(raw_watch_pointer self, const follow_raw& m) {
   auto& s = self->state;
   auto after = m.after == revision{} ? std::nullopt : std::optional{m.after};
   auto on = stream_id{m.stream};
@@ -199,7 +199,7 @@ kernel::reply<raw_followed> take_follow(pointer self, const follow_raw& m) {
   return to;
 }
 
-kernel::reply<raw_changes> take_next(pointer self, const next_raw& m) {
+kernel::reply<raw_changes> take_next(raw_watch_pointer self, const next_raw& m) {
   auto found = self->state.streams.find(stream_id{m.stream});
   if (found == self->state.streams.end())
     return kernel::answer(no_stream());
@@ -214,14 +214,14 @@ kernel::reply<raw_changes> take_next(pointer self, const next_raw& m) {
   return to;
 }
 
-void look_around(pointer self) {
+void look_around(raw_watch_pointer self) {
   auto now = steady(self);
   std::vector<stream_id> due;
   std::vector<stream_id> abandoned;
   for (auto& [id, s] : self->state.streams) {
     if (s.asked.open() && now >= s.answer_by)
       due.push_back(id);
-    else if (!s.asked.open() && now - s.asked_at > abandoned_after)
+    else if (!s.asked.open() && now - s.asked_at > raw_abandoned_after)
       abandoned.push_back(id);
   }
   for (auto id : due)
@@ -229,14 +229,15 @@ void look_around(pointer self) {
   for (auto id : abandoned)
     end_stream(self, id);
   drop_unused(self);
-  self->after(look_every, look{});
+  self->after(raw_look_every, look_at_watches{});
 }
 
-watch_interface::behavior_type behave(pointer self, const watch_hub_actor& hub) {
+watch_interface::behavior_type behave_raw_watch(raw_watch_pointer self,
+                                                const watch_hub_actor& hub) {
   self->state.hub = hub;
   // Numbers of incarnations do not meet: a stream of the one before is gone, not another's.
   self->state.all = store::relay{(std::uint64_t{self->place().incarnation} << 32) + 1};
-  self->after(look_every, look{});
+  self->after(raw_look_every, look_at_watches{});
   return {
     [self](const follow_raw& m) { return take_follow(self, m); },
     [self](const next_raw& m) { return take_next(self, m); },
@@ -247,12 +248,12 @@ watch_interface::behavior_type behave(pointer self, const watch_hub_actor& hub) 
         self->state.streams.erase(on);
       drop_unused(self);
     },
-    [self](const look&) { look_around(self); },
+    [self](const look_at_watches&) { look_around(self); },
     [self](const pump_feed& m) {
       if (self->state.feeds.contains(m.id))
         pump(self, m.id);
     },
-    [self](const gathered& m) {
+    [self](const raw_gathered& m) {
       if (auto s = self->state.streams.find(m.on); s != self->state.streams.end())
         s->second.scheduled = false;
       deliver(self, m.on);
@@ -263,7 +264,7 @@ watch_interface::behavior_type behave(pointer self, const watch_hub_actor& hub) 
 } // namespace
 
 raw_watch_actor spawn_raw_watch(const kernel::place& at, watch_hub_actor hub) {
-  return kernel::spawn<watch_interface, watch_state>(at.with_mailbox(16'384), behave,
+  return kernel::spawn<watch_interface, watch_state>(at.with_mailbox(16'384), behave_raw_watch,
                                                      std::move(hub));
 }
 

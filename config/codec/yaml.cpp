@@ -32,9 +32,9 @@ struct bad_yaml {
   std::string message;
 };
 
-class builder {
+class yaml_builder {
 public:
-  builder(std::vector<std::string>* duplicates, std::size_t bytes)
+  yaml_builder(std::vector<std::string>* duplicates, std::size_t bytes)
       : duplicates_(duplicates)
       , most_(std::max(max_nodes, bytes))
       , text_left_(2 * std::max(max_body_bytes, bytes)) {}
@@ -187,7 +187,7 @@ result<std::vector<json>> documents_of(std::string_view text, std::vector<std::s
   try {
     const std::string copy(text);
     progress_check::of(copy, most_nodes);
-    builder build(duplicates, text.size());
+    yaml_builder build(duplicates, text.size());
     for (const auto& document : YAML::LoadAll(copy)) {
       auto tree = build.value(document);
       if (!tree.is_null())

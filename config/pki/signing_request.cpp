@@ -5,12 +5,12 @@
 namespace troupe::pki {
 namespace {
 
-using extensions =
+using request_extensions =
   std::unique_ptr<STACK_OF(X509_EXTENSION), decltype([](STACK_OF(X509_EXTENSION) * all) {
                     sk_X509_EXTENSION_pop_free(all, X509_EXTENSION_free);
                   })>;
 
-result<void> add(extensions& to, int kind, const std::string& text) {
+result<void> add(request_extensions& to, int kind, const std::string& text) {
   auto* made = X509V3_EXT_conf_nid(nullptr, nullptr, kind, text.c_str());
   if (made == nullptr || sk_X509_EXTENSION_push(to.get(), made) == 0) {
     X509_EXTENSION_free(made);
@@ -27,7 +27,7 @@ result<signing_request> signing_request::make(const key& secret, const subject& 
   x509_req_ptr made{X509_REQ_new()};
   OR_RETURN(auto name, to_name(about.who));
   OR_RETURN(auto names, alternative_names(about));
-  extensions all{sk_X509_EXTENSION_new_null()};
+  request_extensions all{sk_X509_EXTENSION_new_null()};
   if (!names.empty())
     CHECK_RETURN(add(all, NID_subject_alt_name, names));
   CHECK_RETURN(add(all, NID_ext_key_usage, usages(about.use)));
@@ -60,14 +60,14 @@ std::string signing_request::to_pem() const {
 
 subject signing_request::about() const {
   subject out{.who = from_name(X509_REQ_get_subject_name(native_.get()))};
-  extensions all{X509_REQ_get_extensions(native_.get())};
+  request_extensions all{X509_REQ_get_extensions(native_.get())};
   read_extensions(all.get(), out);
   return out;
 }
 
 std::vector<std::string> signing_request::other_names() const {
   std::vector<std::string> out;
-  extensions all{X509_REQ_get_extensions(native_.get())};
+  request_extensions all{X509_REQ_get_extensions(native_.get())};
   std::unique_ptr<GENERAL_NAMES, freed_by<GENERAL_NAMES_free>> names{
     static_cast<GENERAL_NAMES*>(X509V3_get_d2i(all.get(), NID_subject_alt_name, nullptr, nullptr))};
   for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i)

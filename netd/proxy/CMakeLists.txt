@@ -1,5 +1,4 @@
 troupe_module(netd_proxy
   SOURCES nftables/rules.cpp nftables/table.cpp nftables/listing.cpp health.cpp second_chance.cpp
-  ALONE health.cpp
   USES netd_model netd_host
   LINKS PkgConfig::NFTABLES)

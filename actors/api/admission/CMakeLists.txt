@@ -8,6 +8,5 @@ troupe_module(api_admission
           node_restriction.cpp persistent_volume_claim_resize.cpp pod_security.cpp
           pod_topology_labels.cpp priority.cpp resource_quota.cpp runtime_class.cpp
           service_account.cpp storage_object_in_use_protection.cpp taint_nodes_by_condition.cpp
-  ALONE node_restriction.cpp chain.cpp
   USES api_pipeline api_expressions api_webhooks api_pod_security api_rules api_auth config_api config_codec config_pki store_base
   LINKS nlohmann_json::nlohmann_json)

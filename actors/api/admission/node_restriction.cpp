@@ -70,7 +70,7 @@ result<void> create_pod(const admission& a, const std::string& node) {
   return {};
 }
 
-result<void> check_pod(const admission& a, const std::string& node) {
+result<void> check_nodes_pod(const admission& a, const std::string& node) {
   if (a.what == operation::create)
     return create_pod(a, node);
   auto own = text_of(member(*a.old, "spec"), "nodeName") == node;
@@ -276,7 +276,7 @@ result<void> restrict_node(admission& a) {
     return a.of.plural == plural && a.of.group == group;
   };
   if (is("pods"))
-    return check_pod(a, node);
+    return check_nodes_pod(a, node);
   if (is("nodes"))
     return check_node(a, node);
   if (is("persistentvolumeclaims"))

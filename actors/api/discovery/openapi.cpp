@@ -12,8 +12,8 @@ using schema::resource;
 
 namespace {
 
-std::vector<const resource*> resources_of(const catalog& all, std::string_view group,
-                                          std::string_view version) {
+std::vector<const resource*> described_resources(const catalog& all, std::string_view group,
+                                                 std::string_view version) {
   std::vector<const resource*> out;
   std::ranges::copy_if(all.resources(), std::back_inserter(out), [&](const resource* r) {
     return r->group == group && r->version == version;
@@ -94,7 +94,7 @@ std::string openapi_v3_index(
 std::optional<std::string> openapi_v3(const catalog& all, std::string_view group,
                                       std::string_view version, std::string_view git_version,
                                       const serves& sub) {
-  auto resources = resources_of(all, group, version);
+  auto resources = described_resources(all, group, version);
   if (resources.empty())
     return {};
   dialect how{.three = true};

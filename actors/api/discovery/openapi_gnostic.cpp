@@ -133,7 +133,7 @@ std::string responses(const tree& in) {
   return out;
 }
 
-std::string operation(const tree& in) {
+std::string gnostic_operation(const tree& in) {
   std::string out;
   put_text(out, 5, in, "operationId");
   put_texts(out, 6, in, "produces");
@@ -150,7 +150,7 @@ std::string path_item(const tree& in) {
   std::string out;
   for (const auto& [method, number] : methods)
     if (auto at = in.find(method); at != in.end())
-      wire::put_bytes(out, number, operation(*at));
+      wire::put_bytes(out, number, gnostic_operation(*at));
   put_parameters(out, 9, in);
   return out;
 }

@@ -17,9 +17,9 @@ struct webhook_state {
   bool pausing = false; // before the request goes again
   kernel::promise<rest_sent> ending;
 };
-using pointer = kernel::self_ptr<webhook_actor, webhook_state>;
+using webhook_pointer = kernel::self_ptr<webhook_actor, webhook_state>;
 
-void post(pointer self) {
+void post(webhook_pointer self) {
   auto& s = self->state;
   s.pausing = false;
   ++s.attempts;
@@ -29,7 +29,7 @@ void post(pointer self) {
               });
 }
 
-void begin(pointer self) {
+void begin(webhook_pointer self) {
   auto& s = self->state;
   if (!s.sending.empty())
     return;
@@ -44,7 +44,7 @@ void begin(pointer self) {
 }
 
 /// Sends at once what fills a request; else waits for more.
-void look(pointer self) {
+void look(webhook_pointer self) {
   auto& s = self->state;
   auto size = s.with.from->size();
   if (size >= s.with.batch || (size > 0 && s.ending.open()))
@@ -59,7 +59,7 @@ void look(pointer self) {
 
 bool may_help(int code) { return code == 0 || code == 429 || code >= 500; }
 
-void finish(pointer self, int code) {
+void finish(webhook_pointer self, int code) {
   auto& s = self->state;
   auto taken = code >= 200 && code < 300;
   if (!taken && may_help(code) && s.attempts < s.with.attempts && !s.ending.open()) {
@@ -77,7 +77,7 @@ void finish(pointer self, int code) {
   look(self);
 }
 
-kernel::reply<rest_sent> end(pointer self) {
+kernel::reply<rest_sent> end(webhook_pointer self) {
   auto to = self->promise<rest_sent>();
   self->state.ending = to;
   if (self->state.pausing)
@@ -92,7 +92,7 @@ kernel::reply<rest_sent> end(pointer self) {
 webhook_actor spawn_webhook(const kernel::place& at, webhook_settings with) {
   return kernel::spawn<webhook_actor, webhook_state>(
     at,
-    [](pointer self, webhook_settings s) -> webhook_actor::behavior_type {
+    [](webhook_pointer self, webhook_settings s) -> webhook_actor::behavior_type {
       self->state.with = std::move(s);
       self->state.random = self->process().random(self->path());
       // told once when the first comes, and when a request is full

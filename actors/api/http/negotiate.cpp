@@ -8,7 +8,7 @@
 namespace troupe::http {
 namespace {
 
-std::string_view trimmed(std::string_view text) {
+std::string_view without_spaces(std::string_view text) {
   while (!text.empty() && (text.front() == ' ' || text.front() == '\t'))
     text.remove_prefix(1);
   while (!text.empty() && (text.back() == ' ' || text.back() == '\t'))
@@ -19,7 +19,7 @@ std::string_view trimmed(std::string_view text) {
 /// Cuts the text before `mark` off; what follows the mark stays.
 std::string_view cut(std::string_view& text, char mark) {
   auto at = std::min(text.find(mark), text.size());
-  auto out = trimmed(text.substr(0, at));
+  auto out = without_spaces(text.substr(0, at));
   text.remove_prefix(std::min(at + 1, text.size()));
   return out;
 }
@@ -104,7 +104,7 @@ std::optional<api::wanted> offer(const clause& c, bool stream) {
 } // namespace
 
 result<api::wanted> parse_accept(std::string_view accept, bool stream) {
-  if (trimmed(accept).empty())
+  if (without_spaces(accept).empty())
     return api::wanted{};
   std::vector<clause> clauses;
   while (!accept.empty())

@@ -6,7 +6,7 @@
 namespace troupe::http {
 namespace {
 
-std::optional<unsigned> hex(char c) {
+std::optional<unsigned> hex_digit(char c) {
   if (c >= '0' && c <= '9')
     return static_cast<unsigned>(c - '0');
   if (c >= 'a' && c <= 'f')
@@ -25,8 +25,8 @@ result<std::string> decoded(std::string_view text, bool plus_is_space) {
     } else if (text[i] != '%') {
       out += text[i];
     } else {
-      auto high = i + 2 < text.size() ? hex(text[i + 1]) : std::nullopt;
-      auto low = i + 2 < text.size() ? hex(text[i + 2]) : std::nullopt;
+      auto high = i + 2 < text.size() ? hex_digit(text[i + 1]) : std::nullopt;
+      auto low = i + 2 < text.size() ? hex_digit(text[i + 2]) : std::nullopt;
       if (!high || !low)
         return failure{.reason = reason::bad_request,
                        .message = "invalid URL escape in \"" + std::string{text} + "\""};
@@ -37,7 +37,7 @@ result<std::string> decoded(std::string_view text, bool plus_is_space) {
   return out;
 }
 
-std::string_view cut(std::string_view& text, char mark) {
+std::string_view cut_target(std::string_view& text, char mark) {
   auto at = std::min(text.find(mark), text.size());
   auto out = text.substr(0, at);
   text.remove_prefix(std::min(at + 1, text.size()));
@@ -83,20 +83,20 @@ result<target> parse_target(std::string_view text) {
                    .message = "the request target must be a path: \"" + std::string{text} + "\""};
   target out;
   auto rest = text.substr(0, text.find('#'));
-  auto path = cut(rest, '?');
+  auto path = cut_target(rest, '?');
   out.path = path;
   while (!path.empty()) {
-    auto segment = cut(path, '/');
+    auto segment = cut_target(path, '/');
     if (segment.empty())
       continue;
     OR_RETURN(auto name, decoded(segment, false));
     out.segments.push_back(std::move(name));
   }
   while (!rest.empty()) {
-    auto pair = cut(rest, '&');
+    auto pair = cut_target(rest, '&');
     if (pair.empty())
       continue;
-    OR_RETURN(auto key, decoded(cut(pair, '='), true));
+    OR_RETURN(auto key, decoded(cut_target(pair, '='), true));
     OR_RETURN(auto value, decoded(pair, true));
     out.query.emplace_back(std::move(key), std::move(value));
   }

@@ -23,7 +23,7 @@ constexpr std::string_view delete_from = "$deleteFromPrimitiveList/";
 /// Bytes of entries that a patch merges into more than once. All its other work is linear.
 constexpr std::size_t most_merged_again = 4U << 20U;
 
-failure bad(std::string message) {
+failure bad_patch(std::string message) {
   return {.reason = reason::bad_request, .message = std::move(message)};
 }
 
@@ -85,20 +85,21 @@ result<json> merge_map(json target, const json& patch, const schema::type* of, s
 
 result<void> keep_only(json& target, const json& patch, const json& keys) {
   if (!keys.is_array())
-    return bad("invalid patch format of retainKeys");
+    return bad_patch("invalid patch format of retainKeys");
   const auto names = places_in(keys, {});
   auto listed = [&](const std::string& key) { return names.contains(identity_of(key, {})); };
   for (const auto& [key, value] : patch.items())
     if (!is_directive(key) && !value.is_null() && !listed(key))
-      return bad("invalid patch format of retainKeys: the patch sets " + key
-                 + ", which the list does not name");
+      return bad_patch("invalid patch format of retainKeys: the patch sets " + key
+                       + ", which the list does not name");
   for (auto at = target.begin(); at != target.end();)
     at = listed(at.key()) ? std::next(at) : target.erase(at);
   return {};
 }
 
 failure no_merge_key(const json& entry, std::string_view key) {
-  return bad("map: " + entry.dump() + " does not contain declared merge key: " + std::string{key});
+  return bad_patch("map: " + entry.dump()
+                   + " does not contain declared merge key: " + std::string{key});
 }
 
 /// A list of objects, entry by entry. `$patch: replace` anywhere in it replaces the whole list.
@@ -109,7 +110,7 @@ result<json> merge_objects(json target, const json& patch, const schema::type* e
   auto replace = false;
   for (const auto& entry : patch) {
     if (!entry.is_object())
-      return bad("a list of objects cannot be merged with " + entry.dump());
+      return bad_patch("a list of objects cannot be merged with " + entry.dump());
     auto kind = entry.find(directive);
     if (kind == entry.end()) {
       additions.push_back(entry);
@@ -121,9 +122,9 @@ result<json> merge_objects(json target, const json& patch, const schema::type* e
     } else if (*kind == "replace") {
       replace = true;
     } else if (*kind == "merge") {
-      return bad("merging lists cannot yet be specified in the patch");
+      return bad_patch("merging lists cannot yet be specified in the patch");
     } else {
-      return bad("unknown patch type: " + kind->dump() + " in map: " + entry.dump());
+      return bad_patch("unknown patch type: " + kind->dump() + " in map: " + entry.dump());
     }
   }
   if (replace)
@@ -144,8 +145,8 @@ result<json> merge_objects(json target, const json& patch, const schema::type* e
     }
     auto& found = target[place->second];
     if (!first && (again += found.dump().size()) > most_merged_again)
-      return bad("the patch names the entry " + std::string{key} + place->first
-                 + " of a list too often; name each entry once");
+      return bad_patch("the patch names the entry " + std::string{key} + place->first
+                       + " of a list too often; name each entry once");
     OR_RETURN(found, merge_map(std::move(found), entry, element, again));
   }
   return target;
@@ -171,7 +172,7 @@ result<json> merge_list(const json& target, const json& patch, const member_rule
   if (!objects)
     return in_order(merge_primitives(target, patch), patch, target, {});
   if (rule.merge_key.empty())
-    return bad("cannot merge lists without merge key");
+    return bad_patch("cannot merge lists without merge key");
   const auto* element = rule.of ? rule.of->element : nullptr;
   auto live = target;
   auto rest = patch;
@@ -187,13 +188,13 @@ result<json> merge_list(const json& target, const json& patch, const member_rule
 result<void> merge_ordered(json& target, const json& patch, const std::string& key,
                            const json& order, const member_rule& rule, std::size_t& again) {
   if (!order.is_array())
-    return bad("invalid patch format of setElementOrder list");
+    return bad_patch("invalid patch format of setElementOrder list");
   const auto live = target.contains(key) ? target[key] : json();
   auto list = patch.find(key);
   auto patched = list != patch.end() && list->is_array();
   if (patched && !follows_order(*list, order, rule.merge_key))
-    return bad("The order in patch list:\n" + list->dump()
-               + "\n doesn't match $setElementOrder list:\n" + order.dump() + "\n");
+    return bad_patch("The order in patch list:\n" + list->dump()
+                     + "\n doesn't match $setElementOrder list:\n" + order.dump() + "\n");
   if (!live.is_array() && !patched)
     return {};
   auto merged = live.is_array() ? live : without_directives(*list);
@@ -242,7 +243,7 @@ result<void> merge_member(json& target, const std::string& key, const json& valu
 result<json> merge_map(json target, const json& patch, const schema::type* of, std::size_t& again) {
   if (auto kind = patch.find(directive); kind != patch.end()) {
     if (*kind != "replace" && *kind != "delete")
-      return bad("unknown patch type: " + kind->dump() + " in map: " + patch.dump());
+      return bad_patch("unknown patch type: " + kind->dump() + " in map: " + patch.dump());
     return *kind == "delete" ? json::object() : without_directives([&] {
       auto rest = patch;
       rest.erase(std::string{directive});
@@ -262,7 +263,7 @@ result<json> merge_map(json target, const json& patch, const schema::type* of, s
   for (const auto& [key, value] : patch.items()) {
     if (starts_with(key, delete_from)) {
       if (!value.is_array())
-        return bad("invalid patch format of primitive list");
+        return bad_patch("invalid patch format of primitive list");
       delete_primitives(target, key.substr(delete_from.size()), value);
       continue;
     }
@@ -277,7 +278,7 @@ result<json> merge_map(json target, const json& patch, const schema::type* of, s
 
 result<json> apply_strategic(json target, const json& patch, const schema::type& of) {
   if (!patch.is_object())
-    return bad("a strategic merge patch must be an object");
+    return bad_patch("a strategic merge patch must be an object");
   if (!target.is_object())
     target = json::object();
   std::size_t again = 0;

@@ -3,7 +3,6 @@ troupe_module(api_pipeline
           reviews.cpp tokens.cpp virtual_kinds.cpp proxied.cpp escalation.cpp size.cpp spelling.cpp strategy.cpp signing_requests.cpp
           calls.cpp configured.cpp conversion.cpp converted_reads.cpp uninitialized.cpp
           service_addresses.cpp
-  ALONE reviews.cpp escalation.cpp
   USES api_apply api_patch api_rules api_auth config_api config_codec config_pki config_schema config_versions
        store_base
   LINKS nlohmann_json::nlohmann_json)

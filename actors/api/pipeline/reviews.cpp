@@ -84,7 +84,7 @@ json user_info(const api::user& u) {
   return out;
 }
 
-std::string joined(const std::vector<std::string>& all) {
+std::string joined_words(const std::vector<std::string>& all) {
   std::string out;
   for (const auto& each : all)
     out += (out.empty() ? "" : ", ") + each;
@@ -122,7 +122,7 @@ result<step> review_rules(context& c) {
                     {"nonResourceRules", std::move(paths)},
                     {"incomplete", !held.errors.empty()}};
   if (!held.errors.empty())
-    tree["status"]["evaluationError"] = joined(held.errors);
+    tree["status"]["evaluationError"] = joined_words(held.errors);
   return answer_created(c, c.of, tree, false);
 }
 

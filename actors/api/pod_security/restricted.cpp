@@ -122,7 +122,7 @@ found not_user_zero(const json&, const json& spec) {
   return violation{"runAsUser=0", setters(pod, names) + " must not set runAsUser=0"};
 }
 
-found seccomp(const json&, const json& spec) {
+found restricted_seccomp(const json&, const json& spec) {
   text_set values;
   auto set = [](const json& of) -> const json& { return member(context_of(of), "seccompProfile"); };
   auto bad = [&](const json& of) {
@@ -150,7 +150,7 @@ found seccomp(const json&, const json& spec) {
 }
 
 found seccomp_1_25(const json& metadata, const json& spec) {
-  return on_windows(spec) ? found{} : seccomp(metadata, spec);
+  return on_windows(spec) ? found{} : restricted_seccomp(metadata, spec);
 }
 
 } // namespace
@@ -163,7 +163,7 @@ std::vector<check> restricted_checks() {
           {"restrictedVolumes", volume_types, 0, latest, "hostPathVolumes"},
           {"runAsNonRoot", non_root},
           {"runAsUser", not_user_zero, 23},
-          {"seccompProfile_restricted", seccomp, 19, 24, "seccompProfile_baseline"},
+          {"seccompProfile_restricted", restricted_seccomp, 19, 24, "seccompProfile_baseline"},
           {"seccompProfile_restricted", seccomp_1_25, 25, latest, "seccompProfile_baseline"}};
 }
 

@@ -34,9 +34,9 @@ constexpr std::array<std::string_view, 22> quota_names{"cpu",
                                                        "count/pods",
                                                        "count/services",
                                                        "count/persistentvolumeclaims"};
-constexpr std::array<std::string_view, 6> scopes{"BestEffort",    "CrossNamespacePodAffinity",
-                                                 "NotBestEffort", "NotTerminating",
-                                                 "PriorityClass", "Terminating"};
+constexpr std::array<std::string_view, 6> quota_scopes{"BestEffort",    "CrossNamespacePodAffinity",
+                                                       "NotBestEffort", "NotTerminating",
+                                                       "PriorityClass", "Terminating"};
 /// What pods use; the only thing that scopes tell apart.
 constexpr std::array<std::string_view, 10> of_pods{
   "cpu",          "memory",          "ephemeral-storage",
@@ -73,7 +73,7 @@ void check_amount(const std::string& name, const json& value, bool whole, const 
 
 void check_scope(const std::string& scope, const json& hard, const field_path& at,
                  const json& value, field_errors& out) {
-  if (!among(scopes, scope)) {
+  if (!among(quota_scopes, scope)) {
     out.invalid(at, value, "unsupported scope");
     return;
   }
@@ -104,7 +104,7 @@ void check_scopes(const json& spec, field_errors& out) {
     auto scope = text_of(e, "scopeName");
     auto op = text_of(e, "operator");
     check_scope(scope, member(spec, "hard"), where / "scopeName", scope, out);
-    if (among(scopes, scope) && scope != "PriorityClass" && op != "Exists")
+    if (among(quota_scopes, scope) && scope != "PriorityClass" && op != "Exists")
       out.invalid(where / "operator", op,
                   "must be 'Exist' when scope is any of ResourceQuotaScopeTerminating, "
                   "ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, "

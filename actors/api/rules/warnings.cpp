@@ -279,7 +279,7 @@ struct kind_notes {
 };
 
 constexpr kind_notes of_custom_kinds{{}, {}, note_custom_object, on_update::if_new};
-constexpr std::array<kind_notes, 27> table{{
+constexpr std::array<kind_notes, 27> warning_table{{
   {"", "endpoints", of_endpoints, on_update::always},
   {"", "nodes", of_node, on_update::always},
   {"", "persistentvolumeclaims", of_volume_claim, on_update::always},
@@ -446,12 +446,12 @@ void note_claim_spec(const json& spec, const field_path& at, notes& out) {
 }
 
 std::vector<std::string> warnings(const schema::resource& of, const json& tree, const json* old) {
-  auto found = std::find_if(table.begin(), table.end(), [&](const kind_notes& k) {
+  auto found = std::find_if(warning_table.begin(), warning_table.end(), [&](const kind_notes& k) {
     return (k.plural == of.plural || k.plural.empty()) && k.group == of.group;
   });
   if (of.custom)
     found = &of_custom_kinds;
-  else if (found == table.end())
+  else if (found == warning_table.end())
     return {};
   auto generation = [](const json& of_tree) {
     return number_of(member(of_tree, "metadata"), "generation");

@@ -6,12 +6,12 @@
 namespace troupe::api_worker {
 namespace {
 
-constexpr duration again_after = 100ms;
+constexpr duration follow_again_after = 100ms;
 
 using follower_ptr = std::shared_ptr<const follower>;
 
 void begin_again(pointer self, const follower_ptr& what) {
-  self->after(again_after, resume{[self, what] { follow(self, what); }});
+  self->after(follow_again_after, resume{[self, what] { follow(self, what); }});
 }
 
 void pull(pointer self, const follower_ptr& what, std::uint64_t subscription) {

@@ -21,9 +21,9 @@ struct issuer_state {
   bool under_way = false;
   std::vector<kernel::promise<keys_fetched>> waiting;
 };
-using pointer = kernel::self_ptr<issuer_actor, issuer_state>;
+using issuer_pointer = kernel::self_ptr<issuer_actor, issuer_state>;
 
-void finish(pointer self, const result<authn::oidc_keys>& keys) {
+void finish_fetch(issuer_pointer self, const result<authn::oidc_keys>& keys) {
   auto& s = self->state;
   s.under_way = false;
   if (keys) {
@@ -40,8 +40,8 @@ void finish(pointer self, const result<authn::oidc_keys>& keys) {
 }
 
 /// Has `then` run in the actor with what the URL holds.
-void get(pointer self, const std::string& url,
-         std::function<void(pointer, const result<std::string>&)> then) {
+void get(issuer_pointer self, const std::string& url,
+         std::function<void(issuer_pointer, const result<std::string>&)> then) {
   auto me = caf::actor_cast<issuer_actor>(self);
   self->state.with->get(url, [self, me, then = std::move(then)](result<std::string> body) {
     kernel::tell(me, heard{[self, then, body = std::move(body)] { then(self, body); }});
@@ -59,7 +59,7 @@ result<std::string> keys_at(const std::string& issuer, const std::string& body) 
   return url;
 }
 
-void fetch(pointer self) {
+void fetch(issuer_pointer self) {
   auto& s = self->state;
   s.under_way = true;
   s.began = self->now();
@@ -67,25 +67,26 @@ void fetch(pointer self) {
   while (base.ends_with('/'))
     base.pop_back();
   get(self, base + "/.well-known/openid-configuration",
-      [](pointer me, const result<std::string>& body) {
+      [](issuer_pointer me, const result<std::string>& body) {
         auto url =
           body ? keys_at(me->state.with->issuer, *body) : result<std::string>{body.error()};
         if (!url)
-          return finish(me, url.error());
-        get(me, *url, [](pointer there, const result<std::string>& set) {
-          finish(there, set ? pki::read_key_set(*set) : result<authn::oidc_keys>{set.error()});
+          return finish_fetch(me, url.error());
+        get(me, *url, [](issuer_pointer there, const result<std::string>& set) {
+          finish_fetch(there,
+                       set ? pki::read_key_set(*set) : result<authn::oidc_keys>{set.error()});
         });
       });
 }
 
 /// Whether a fetch may begin now.
-bool may_fetch(pointer self) {
+bool may_fetch(issuer_pointer self) {
   const auto& s = self->state;
   return !s.under_way && (!s.began || self->now() >= *s.began + between_fetches);
 }
 
 /// No token tells that its key was withdrawn, so keys that are in use are fetched again and again.
-void refresh(pointer self) {
+void refresh(issuer_pointer self) {
   if (self->state.with->board->get() && may_fetch(self))
     fetch(self);
   self->after(refresh_every, heard{[self] { refresh(self); }});
@@ -96,7 +97,7 @@ void refresh(pointer self) {
 issuer_actor spawn_issuer(const kernel::place& at, issuer_dependencies with) {
   return kernel::spawn<issuer_actor, issuer_state>(
     at,
-    [](pointer self, issuer_dependencies d) -> issuer_actor::behavior_type {
+    [](issuer_pointer self, issuer_dependencies d) -> issuer_actor::behavior_type {
       self->state.with = std::make_shared<const issuer_dependencies>(std::move(d));
       self->state.confirmed = self->now();
       refresh(self);

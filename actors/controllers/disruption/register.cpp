@@ -17,8 +17,8 @@ template <class F> void budgets_in(const cache& c, const std::string& ns, F mean
       due.insert(key_of(o->meta));
 }
 
-void concerns(const cache& c, const resource& of, const api::object_ptr& now,
-              const api::object_ptr& before, keys& due) {
+void concerns_budget(const cache& c, const resource& of, const api::object_ptr& now,
+                     const api::object_ptr& before, keys& due) {
   const auto& meta = (now ? now : before)->meta;
   if (of == budgets) {
     due.insert(key_of(meta));
@@ -56,7 +56,7 @@ registration disruption_controller(const dependencies& with) {
                of::replication_controllers,
                disruption::stateful_sets,
                custom_kinds::definitions};
-  out.concerns = concerns;
+  out.concerns = concerns_budget;
   auto known = std::make_shared<disruption::keepers>(with.catalog);
   out.plan = [known](const cache& c, const std::string& key, const moment& m) -> actions {
     auto [ns, name] = parts_of(key);

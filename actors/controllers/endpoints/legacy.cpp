@@ -11,8 +11,8 @@ namespace {
 using nlohmann::json;
 using subset = views::endpoints::subset;
 
-constexpr const char* manager_label = "endpoints.kubernetes.io/managed-by";
-constexpr const char* headless_label = "service.kubernetes.io/headless";
+constexpr const char* legacy_manager_label = "endpoints.kubernetes.io/managed-by";
+constexpr const char* legacy_headless_label = "service.kubernetes.io/headless";
 constexpr const char* over_capacity = "endpoints.kubernetes.io/over-capacity";
 
 json addresses_json(const std::vector<views::endpoint>& all) {
@@ -102,10 +102,10 @@ control::actions plan_endpoints(const observed& o) {
   std::vector<subset> wanted;
   bool whole = subsets_of(o, wanted);
   auto labels = service.meta.labels;
-  labels.erase(headless_label);
-  labels.insert_or_assign(manager_label, "endpoint-controller");
+  labels.erase(legacy_headless_label);
+  labels.insert_or_assign(legacy_manager_label, "endpoint-controller");
   if (service.headless())
-    labels.emplace(headless_label, "");
+    labels.emplace(legacy_headless_label, "");
   if (!o.legacy) {
     json metadata{{"name", service.meta.name},
                   {"namespace", service.meta.ns},

@@ -26,14 +26,14 @@ struct watcher_state {
   term_id term{};
   instant told{};
 };
-using pointer = kernel::self_ptr<watcher_actor, watcher_state>;
+using watcher_pointer = kernel::self_ptr<watcher_actor, watcher_state>;
 
 /// Masters as voters need numbers: in the order of their first vote.
 member_id voter(watcher_state& s, const std::string& master) {
   return s.numbers.emplace(master, member_id{s.numbers.size() + 1}).first->second;
 }
 
-void publish(pointer self) {
+void publish(watcher_pointer self) {
   auto& s = self->state;
   s.doubts.sizes(s.masters.size() + 1, s.nodes.size());
   auto suspects = s.doubts.suspects();
@@ -47,7 +47,7 @@ void publish(pointer self) {
   s.with.board->set({std::move(suspects), suspended, std::move(seen)});
 }
 
-void tell_others(pointer self) {
+void tell_others(watcher_pointer self) {
   auto& s = self->state;
   s.told = client::steady(self);
   lost_sight vote{s.with.self, {s.lost.begin(), s.lost.end()}};
@@ -55,7 +55,7 @@ void tell_others(pointer self) {
     self->tell(master, vote);
 }
 
-void take_vote(pointer self, const std::string& master, std::set<std::string> nodes) {
+void take_vote(watcher_pointer self, const std::string& master, std::set<std::string> nodes) {
   auto& s = self->state;
   auto& before = s.votes[master];
   auto who = voter(s, master);
@@ -69,13 +69,13 @@ void take_vote(pointer self, const std::string& master, std::set<std::string> no
   publish(self);
 }
 
-void own_vote(pointer self) {
+void own_vote(watcher_pointer self) {
   take_vote(self, self->state.with.self, self->state.lost);
   tell_others(self);
 }
 
 /// Who has left the cluster has no vote.
-void know_masters(pointer self) {
+void know_masters(watcher_pointer self) {
   auto& s = self->state;
   auto before = std::exchange(s.masters, s.with.masters());
   for (const auto& [name, handle] : before)
@@ -83,7 +83,7 @@ void know_masters(pointer self) {
       take_vote(self, name, {});
 }
 
-void look(pointer self) {
+void look_at_node(watcher_pointer self) {
   auto& s = self->state;
   know_masters(self);
   if (auto term = s.with.term(); term != s.term) {
@@ -95,7 +95,7 @@ void look(pointer self) {
   publish(self);
 }
 
-watcher_actor::behavior_type behave(pointer self, watcher_settings with) {
+watcher_actor::behavior_type behave_watcher(watcher_pointer self, watcher_settings with) {
   self->state.doubts = suspicion{with.limits};
   self->state.with = std::move(with);
   self->state.masters = self->state.with.masters();
@@ -128,7 +128,7 @@ watcher_actor::behavior_type behave(pointer self, watcher_settings with) {
     },
     [self](const look_round&) {
       self->after(look_every, look_round{});
-      look(self);
+      look_at_node(self);
     },
   };
 }
@@ -136,7 +136,7 @@ watcher_actor::behavior_type behave(pointer self, watcher_settings with) {
 } // namespace
 
 watcher_actor spawn_watcher(const kernel::place& at, watcher_settings with) {
-  return kernel::spawn<watcher_actor, watcher_state>(at, behave, std::move(with));
+  return kernel::spawn<watcher_actor, watcher_state>(at, behave_watcher, std::move(with));
 }
 
 void register_types(kernel::message_types& types) { types.add<lost_sight>("lease.lost_sight"); }

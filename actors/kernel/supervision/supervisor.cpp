@@ -50,23 +50,23 @@ struct supervisor_state {
   std::deque<event> next; // what came up while orders were performed
 };
 
-using pointer = self_ptr<supervisor_actor, supervisor_state>;
+using supervisor_pointer = self_ptr<supervisor_actor, supervisor_state>;
 
-void note(pointer self, const event& e);
+void note(supervisor_pointer self, const event& e);
 
 /// Not the process's clock: that may be set, and then a restart would wait for hours.
-instant steady(pointer self) { return instant{self->monotonic()}; }
+instant steady(supervisor_pointer self) { return instant{self->monotonic()}; }
 
 supervision::child entry_of(const child& c) { return {.name = c.name, .restart = c.restart}; }
 
-void watch(pointer self, running& child, const caf::strong_actor_ptr& address) {
+void watch(supervisor_pointer self, running& child, const caf::strong_actor_ptr& address) {
   child.address = address;
   self->monitor(address);
   if (child.spec.slot)
     child.spec.slot.bind(address);
 }
 
-void start(pointer self, std::size_t index) {
+void start(supervisor_pointer self, std::size_t index) {
   auto& child = self->state.children[index];
   auto at = self->place().child(child.spec.name);
   if (self->process().inside().end_below(at.path)) {
@@ -94,7 +94,7 @@ void start(pointer self, std::size_t index) {
   note(self, {.what = event::kind::died, .child = index, .failed = true, .why = child.last_death});
 }
 
-void stop(pointer self, running& child) {
+void stop(supervisor_pointer self, running& child) {
   if (child.spec.slot)
     child.spec.slot.unbind();
   send_exit(child.address, caf::exit_reason::user_shutdown);
@@ -102,7 +102,7 @@ void stop(pointer self, running& child) {
               supervision_timer{.overdue = child.spec.name, .incarnation = child.incarnation});
 }
 
-void leave(pointer self, const std::string& why) {
+void leave(supervisor_pointer self, const std::string& why) {
   for (auto& child : self->state.children)
     if (child.spec.slot)
       child.spec.slot.park();
@@ -118,7 +118,7 @@ void leave(pointer self, const std::string& why) {
   self->fail(std::move(gave_up));
 }
 
-void perform(pointer self, const order& o) {
+void perform(supervisor_pointer self, const order& o) {
   auto& children = self->state.children;
   switch (o.what) {
   case order::kind::start: start(self, o.child); break;
@@ -142,7 +142,7 @@ void perform(pointer self, const order& o) {
   }
 }
 
-void note(pointer self, const event& e) {
+void note(supervisor_pointer self, const event& e) {
   auto& state = self->state;
   state.next.push_back(e);
   if (std::exchange(state.performing, true))
@@ -156,7 +156,7 @@ void note(pointer self, const event& e) {
   state.performing = false;
 }
 
-std::optional<std::size_t> find(pointer self, std::string_view name) {
+std::optional<std::size_t> find(supervisor_pointer self, std::string_view name) {
   auto& children = self->state.children;
   for (std::size_t i = 0; i < children.size(); ++i)
     if (children[i].spec.name == name)
@@ -164,7 +164,7 @@ std::optional<std::size_t> find(pointer self, std::string_view name) {
   return std::nullopt;
 }
 
-void on_down(pointer self, const caf::down_msg& down) {
+void on_child_down(supervisor_pointer self, const caf::down_msg& down) {
   auto& state = self->state;
   auto& children = state.children;
   auto dead = std::find_if(children.begin(), children.end(), [&](const running& c) {
@@ -187,7 +187,7 @@ void on_down(pointer self, const caf::down_msg& down) {
       children[i].spec.slot.park(); // nobody comes any more
 }
 
-void on_timer(pointer self, const supervision_timer& m) {
+void on_timer(supervisor_pointer self, const supervision_timer& m) {
   if (m.overdue.empty()) {
     note(self, {.what = event::kind::due});
     return;
@@ -197,7 +197,7 @@ void on_timer(pointer self, const supervision_timer& m) {
     note(self, {.what = event::kind::overdue, .child = *index});
 }
 
-void add(pointer self, const child& c) {
+void add(supervisor_pointer self, const child& c) {
   if (find(self, c.name))
     return;
   self->state.children.push_back({.spec = c});
@@ -205,7 +205,8 @@ void add(pointer self, const child& c) {
   note(self, {.what = event::kind::added});
 }
 
-supervisor_actor::behavior_type supervise(pointer self, const tree& t, const process_ptr& root) {
+supervisor_actor::behavior_type supervise(supervisor_pointer self, const tree& t,
+                                          const process_ptr& root) {
   auto& state = self->state;
   state.root = root;
   if (root)
@@ -220,7 +221,7 @@ supervisor_actor::behavior_type supervise(pointer self, const tree& t, const pro
     state.children.push_back({.spec = c});
     state.book.children.push_back(entry_of(c));
   }
-  self->set_down_handler([self](caf::down_msg& down) { on_down(self, down); });
+  self->set_down_handler([self](caf::down_msg& down) { on_child_down(self, down); });
   self->set_exit_handler([self](caf::exit_msg&) { note(self, {.what = event::kind::stop}); });
   note(self, {.what = event::kind::started});
   return {

@@ -6,8 +6,8 @@ namespace troupe::kubelet::work {
 
 namespace {
 
-constexpr auto runtime_deadline = 5min; // the driver's own deadlines are shorter
-constexpr auto file_deadline = 30s;
+constexpr auto start_deadline = 5min; // the driver's own deadlines are shorter
+constexpr auto start_files_deadline = 30s;
 constexpr auto hook_deadline = 10min;
 
 /// One start under way.
@@ -52,7 +52,7 @@ void post_start(pointer self, const attempt_ptr& a) {
 }
 
 void begin(pointer self, const attempt_ptr& a) {
-  self->ask(self->state.with->engine, engine::start_container{a->id}, runtime_deadline)
+  self->ask(self->state.with->engine, engine::start_container{a->id}, start_deadline)
     .then(unless_outdated(self, [self, a](const result<kernel::done>& r) {
       self->state.starting = false;
       if (!r)
@@ -72,7 +72,7 @@ void link_log(pointer self, const attempt_ptr& a, const std::string& log) {
               link = log_link(self->state.spec, a->c.name, a->id)] {
     return machine->link_log(root, log, link);
   };
-  kernel::run(*self, *with.files, job, file_deadline).then([](const result<void>&) {});
+  kernel::run(*self, *with.files, job, start_files_deadline).then([](const result<void>&) {});
 }
 
 /// `then` when what is returned has been called twice, caused by both.
@@ -87,7 +87,7 @@ std::function<void()> when_both(std::function<void()> then) {
 
 /// It must not start, nor count as a run. The next attempt makes its files first.
 void take_back(pointer self, const attempt_ptr& a) {
-  self->ask(self->state.with->engine, engine::remove_container{a->id}, runtime_deadline)
+  self->ask(self->state.with->engine, engine::remove_container{a->id}, start_deadline)
     .then(unless_outdated(self, [self, a](const result<kernel::done>&) {
       failed(self, a, {"ContainerCreating", a->files.error().message});
     }));
@@ -115,7 +115,7 @@ void create(pointer self, const attempt_ptr& a, container_setup made) {
     ->ask(self->state.with->engine,
           engine::create_container{std::move(made.sandbox_id), std::move(made.config),
                                    std::move(made.sandbox)},
-          runtime_deadline)
+          start_deadline)
     .then([a, join](result<engine::made> r) {
       a->made = std::move(r);
       join();
@@ -183,11 +183,11 @@ void run(pointer self, const run_sandbox& what, step_done then) {
   prepare_sandbox(self, what.attempt, [self, made](result<runtime::sandbox_config> config) mutable {
     if (!config)
       return made(std::move(config).error());
-    self->ask(self->state.with->engine, engine::run_sandbox{std::move(*config)}, runtime_deadline)
+    self->ask(self->state.with->engine, engine::run_sandbox{std::move(*config)}, start_deadline)
       .then(made);
   });
   // Not before: many pods that come at once would keep the node and the master from the first.
-  self->ask(self->state.with->engine, engine::await_turn{self->state.uid}, runtime_deadline)
+  self->ask(self->state.with->engine, engine::await_turn{self->state.uid}, start_deadline)
     .then([self, epoch, join](const result<kernel::done>&) {
       if (self->state.epoch != epoch || self->state.interrupt) // it is to end by now
         return join();

@@ -35,7 +35,7 @@ struct server_state {
   stream_clients streams;
   backend_clients backends;
 };
-using pointer = kernel::self_ptr<server_actor, server_state>;
+using server_pointer = kernel::self_ptr<server_actor, server_state>;
 
 void fail(const http::responder& to, reason why, std::string message) {
   to.answer(http::failure_response({.reason = why, .message = std::move(message)}));
@@ -109,7 +109,7 @@ private:
 };
 
 /// Reads on one of the readers' threads until the log or the client has ended.
-void stream_log(pointer self, const std::string& path, const stream::log_options& wanted,
+void stream_log(server_pointer self, const std::string& path, const stream::log_options& wanted,
                 std::shared_ptr<std::atomic<bool>> alive, const http::responder& to) {
   auto job = [path, wanted, alive, to] {
     auto out = to.begin(200, {{"Content-Type", "text/plain"}});
@@ -149,7 +149,7 @@ std::string without_log(const log_request& asked, const api::object& of) {
   return out;
 }
 
-void read_log_of(pointer self, const api::object_ptr& of, const log_request& asked,
+void read_log_of(server_pointer self, const api::object_ptr& of, const log_request& asked,
                  const result<engine::inspected>& seen, const http::responder& to) {
   auto view = read_pod(*of);
   const auto* run =
@@ -172,7 +172,7 @@ void read_log_of(pointer self, const api::object_ptr& of, const log_request& ask
   stream_log(self, *path, asked.wanted, alive, to);
 }
 
-void serve_log(pointer self, const http::target& target, const http::responder& to) {
+void serve_log(server_pointer self, const http::target& target, const http::responder& to) {
   if (target.segments.size() != 4)
     return fail(to, reason::not_found, "logs are at /containerLogs/NAMESPACE/POD/CONTAINER");
   auto wanted = options_of(target, self->now());
@@ -192,7 +192,7 @@ void serve_log(pointer self, const http::target& target, const http::responder& 
     });
 }
 
-void look_after(pointer self, const follower_due& m) {
+void look_after(server_pointer self, const follower_due& m) {
   if (!*m.alive)
     return;
   self->ask(self->state.with.engine, engine::inspect{m.pod_uid}, ask_deadline)
@@ -207,7 +207,7 @@ void look_after(pointer self, const follower_due& m) {
     });
 }
 
-void serve_pods(pointer self, const http::responder& to) {
+void serve_pods(server_pointer self, const http::responder& to) {
   self->ask(self->state.with.manager, find_pods{}, ask_deadline)
     .then([to](const result<found_pods>& r) {
       if (!r)
@@ -227,7 +227,7 @@ void serve_pods(pointer self, const http::responder& to) {
 }
 
 /// Opens the stream at the runtime and hands the client over.
-void open_stream(pointer self, const asked& m, const http::target& target,
+void open_stream(server_pointer self, const asked& m, const http::target& target,
                  const runtime::pod_state& seen) {
   const auto& kind = target.segments.front();
   auto given = [self, m](const result<engine::stream_at>& r) {
@@ -259,7 +259,7 @@ void open_stream(pointer self, const asked& m, const http::target& target,
       .then(given);
 }
 
-void serve_stream(pointer self, const asked& m, const http::target& target) {
+void serve_stream(server_pointer self, const asked& m, const http::target& target) {
   if (target.segments.size() < 3)
     return fail(m.to, reason::not_found, "streams are at /KIND/NAMESPACE/POD/CONTAINER");
   if (!m.what->fields.has("Upgrade"))
@@ -278,7 +278,7 @@ void serve_stream(pointer self, const asked& m, const http::target& target) {
     });
 }
 
-void pass_on(pointer self, const asked& m, const backend_request& wanted) {
+void pass_on(server_pointer self, const asked& m, const backend_request& wanted) {
   if (const auto& at = wanted.to; at.scheme == "tcp")
     return http::serve_tunnel(*self->state.backends.threads(), at.address, at.port, m.to);
   auto client = self->state.backends.to(wanted.to, self->monotonic());
@@ -301,7 +301,7 @@ void pass_on(pointer self, const asked& m, const backend_request& wanted) {
 }
 
 /// Only to what this node answers for.
-void serve_proxied(pointer self, const asked& m) {
+void serve_proxied(server_pointer self, const asked& m) {
   auto wanted = parse_backend_request(m.what->target);
   if (!wanted)
     return m.to.answer(http::failure_response(wanted.error()));
@@ -318,7 +318,7 @@ void serve_proxied(pointer self, const asked& m) {
     });
 }
 
-server_actor::behavior_type server(pointer self, const server_settings& with) {
+server_actor::behavior_type server(server_pointer self, const server_settings& with) {
   self->state.with = with;
   return {
     [self](const asked& m) {

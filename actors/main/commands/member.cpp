@@ -17,7 +17,7 @@ using nlohmann::json;
 constexpr duration try_for = 20s;
 constexpr int again_ms = 300;
 
-instant now() { return std::chrono::system_clock::now(); }
+instant time_now() { return std::chrono::system_clock::now(); }
 
 /// Every byte but letters, digits and "-._".
 std::string escaped(const std::string& text) {
@@ -41,7 +41,7 @@ bool may_change(const failure& why) {
 result<json> ask_masters(cluster_client& cluster, const std::string& method,
                          const std::string& target, duration deadline, bool patiently,
                          bool* unsure = nullptr) {
-  auto over = now() + try_for;
+  auto over = time_now() + try_for;
   failure last{.reason = reason::unavailable, .message = "no master of the cluster runs"};
   while (true) {
     for (const auto& p : cluster.state().processes) {
@@ -55,13 +55,13 @@ result<json> ask_masters(cluster_client& cluster, const std::string& method,
       if (unsure && last.reason == reason::timeout)
         *unsure = true;
     }
-    if (!patiently || now() >= over)
+    if (!patiently || time_now() >= over)
       return last;
     poll(nullptr, 0, again_ms);
   }
 }
 
-void print(const json& all) {
+void print_members(const json& all) {
   std::cout << std::left << std::setw(20) << "NAME" << std::setw(24) << "ADDRESS" << std::setw(9)
             << "ROLE" << std::setw(14) << "LAST CONTACT"
             << "INDEX\n";
@@ -82,7 +82,7 @@ result<int> list_members(const common_options& common, bool as_json) {
   if (as_json)
     std::cout << all.dump(2) << std::endl;
   else
-    print(all);
+    print_members(all);
   return 0;
 }
 

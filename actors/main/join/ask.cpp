@@ -16,7 +16,7 @@ constexpr duration one_answer = 20s;
 constexpr int again_ms = 500;
 constexpr std::uint16_t usual_port = 6443;
 
-instant now() { return std::chrono::system_clock::now(); }
+instant time_now() { return std::chrono::system_clock::now(); }
 
 /// What the server says in its Status.
 failure refused(const http::response& r) {
@@ -62,11 +62,11 @@ result<answer> ask_patiently(const entry& e, const std::string& body) {
   OR_RETURN(auto tls, pki::tls_context::client({.alpn = {"http/1.1"}, .ca_hash = e.ca_hash}));
   // Every master's certificate is for this name too, whatever address leads there.
   http::client client{{.host = e.at.host, .port = e.at.port, .server_name = "kubernetes"}, tls};
-  auto deadline = now() + try_for;
+  auto deadline = time_now() + try_for;
   std::string said;
   while (true) {
     auto got = ask_once(e, client, body);
-    bool over = now() >= deadline;
+    bool over = time_now() >= deadline;
     if (got || over || !may_change(got.error()) || is_untrusted(got.error()))
       return got;
     if (said != got.error().message)

@@ -12,7 +12,7 @@ namespace {
 
 constexpr auto path = "/troupe/snapshot";
 constexpr duration ask_within = 5s;
-constexpr duration read_within = 60s;
+constexpr duration snapshot_read_within = 60s;
 constexpr std::size_t most_at_once = 2; // each holds back the engine's files
 
 struct download {
@@ -22,19 +22,21 @@ struct download {
 };
 using download_ptr = std::shared_ptr<download>;
 
-struct page_state {
-  page_state() = default;
+struct backup_state {
+  backup_state() = default;
   backup_dependencies with;
   std::uint64_t next = 1;
   std::size_t starting = 0;
   std::map<std::uint64_t, download_ptr> under_way;
 };
-using pointer = kernel::self_ptr<backup_page_actor, page_state>;
+using backup_pointer = kernel::self_ptr<backup_page_actor, backup_state>;
 
-backup_page_actor own_handle(pointer self) { return caf::actor_cast<backup_page_actor>(self); }
+backup_page_actor own_handle(backup_pointer self) {
+  return caf::actor_cast<backup_page_actor>(self);
+}
 
 /// True: it is taken, and more may follow.
-bool write(pointer self, std::uint64_t number, const download_ptr& d, shared_bytes piece) {
+bool write(backup_pointer self, std::uint64_t number, const download_ptr& d, shared_bytes piece) {
   switch (d->to.write(piece)) {
   case http::push::queued: return true;
   case http::push::full:
@@ -46,7 +48,7 @@ bool write(pointer self, std::uint64_t number, const download_ptr& d, shared_byt
   return false;
 }
 
-void go_on(pointer self, std::uint64_t number) {
+void go_on(backup_pointer self, std::uint64_t number) {
   auto found = self->state.under_way.find(number);
   if (found == self->state.under_way.end())
     return;
@@ -58,7 +60,7 @@ void go_on(pointer self, std::uint64_t number) {
   if (d->waiting && !write(self, number, d, std::exchange(d->waiting, nullptr)))
     return;
   kernel::run(
-    *self, *self->state.with.reader, [d] { return d->from.next(); }, read_within)
+    *self, *self->state.with.reader, [d] { return d->from.next(); }, snapshot_read_within)
     .then([self, number, d](result<std::optional<std::string>> piece) {
       if (piece && *piece) {
         if (write(self, number, d, share(std::move(**piece))))
@@ -73,7 +75,7 @@ void go_on(pointer self, std::uint64_t number) {
     });
 }
 
-void begin(pointer self, const http::responder& to, const storage::history_of& past) {
+void begin(backup_pointer self, const http::responder& to, const storage::history_of& past) {
   auto& s = self->state;
   if (past.of->is_elsewhere())
     return to.answer(http::failure_response(
@@ -92,7 +94,7 @@ void begin(pointer self, const http::responder& to, const storage::history_of& p
 }
 
 /// First what was acknowledged has to be here, then the engine's rows as they are then are taken.
-void start(pointer self, const http::responder& to) {
+void start(backup_pointer self, const http::responder& to) {
   auto failed = [self, to](const failure& why) {
     --self->state.starting;
     to.answer(http::failure_response(why));
@@ -112,7 +114,7 @@ void start(pointer self, const http::responder& to) {
     });
 }
 
-void serve(pointer self, const backup_asked& m) {
+void serve(backup_pointer self, const backup_asked& m) {
   if (m.what->method != "GET")
     return m.to.answer(http::failure_response(
       {.reason = reason::method_not_allowed,
@@ -129,9 +131,9 @@ void serve(pointer self, const backup_asked& m) {
 } // namespace
 
 backup_page_actor spawn_backup_page(const kernel::place& at, backup_dependencies with) {
-  return kernel::spawn<backup_page_actor, page_state>(
+  return kernel::spawn<backup_page_actor, backup_state>(
     at,
-    [](pointer self, backup_dependencies d) -> backup_page_actor::behavior_type {
+    [](backup_pointer self, backup_dependencies d) -> backup_page_actor::behavior_type {
       self->state.with = std::move(d);
       return {[self](const backup_asked& m) { serve(self, m); },
               [self](const backup_goes_on& m) { go_on(self, m.number); }};

@@ -10,7 +10,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr duration look_every = 1s;
+constexpr duration bootstrap_look_every = 1s;
 
 struct bootstrap_state {
   bootstrap_state() = default;
@@ -19,9 +19,9 @@ struct bootstrap_state {
   bool published = false;        // the ConfigMap is as it should be
   std::vector<std::string> told; // masters in the EndpointSlice
 };
-using pointer = kernel::self_ptr<bootstrap_actor, bootstrap_state>;
+using bootstrap_pointer = kernel::self_ptr<bootstrap_actor, bootstrap_state>;
 
-api::request make(pointer self, api::verb verb, std::string group, std::string version,
+api::request make(bootstrap_pointer self, api::verb verb, std::string group, std::string version,
                   std::string resource, std::string ns) {
   api::request out;
   out.verb = verb;
@@ -83,7 +83,8 @@ json kubernetes_endpoints(const bootstrap_dependencies& with,
 }
 
 /// Creates it; one that is there already is as good.
-void create(pointer self, api::request what, const json& body, std::function<void(bool)> then) {
+void create(bootstrap_pointer self, api::request what, const json& body,
+            std::function<void(bool)> then) {
   what.body = body.dump();
   self->ask(self->state.with.api, client::call{std::move(what)}, client::call_deadline)
     .then([then = std::move(then)](result<client::called> r) {
@@ -91,7 +92,7 @@ void create(pointer self, api::request what, const json& body, std::function<voi
     });
 }
 
-void create_namespaces(pointer self, const std::function<void()>& then) {
+void create_namespaces(bootstrap_pointer self, const std::function<void()>& then) {
   auto left = std::make_shared<int>(4);
   auto good = std::make_shared<bool>(true);
   for (const char* name : {"default", "kube-system", "kube-public", "kube-node-lease"})
@@ -111,7 +112,8 @@ void create_namespaces(pointer self, const std::function<void()>& then) {
 }
 
 /// Creates the object, or patches it when it is there.
-void put(pointer self, api::request what, const json& body, std::function<void(bool)> then) {
+void put(bootstrap_pointer self, api::request what, const json& body,
+         std::function<void(bool)> then) {
   auto patch = what;
   patch.verb = api::verb::patch;
   patch.patch = api::patch_type::merge;
@@ -127,7 +129,7 @@ void put(pointer self, api::request what, const json& body, std::function<void(b
 }
 
 /// For API servers behind this one: whose certificates to trust, and which headers of whose.
-void publish_authentication(pointer self) {
+void publish_authentication(bootstrap_pointer self) {
   const auto& data = self->state.with.authentication;
   if (data.empty() || self->state.published)
     return;
@@ -140,7 +142,7 @@ void publish_authentication(pointer self) {
       [self](bool done) { self->state.published = done; });
 }
 
-void update_masters(pointer self) {
+void update_masters(bootstrap_pointer self) {
   auto masters = self->state.with.ready_masters();
   if (masters == self->state.told || masters.empty())
     return;
@@ -161,7 +163,7 @@ void update_masters(pointer self) {
 bootstrap_actor spawn_bootstrap(const kernel::place& at, bootstrap_dependencies with) {
   return kernel::spawn<bootstrap_actor, bootstrap_state>(
     at,
-    [](pointer self, bootstrap_dependencies d) -> bootstrap_actor::behavior_type {
+    [](bootstrap_pointer self, bootstrap_dependencies d) -> bootstrap_actor::behavior_type {
       self->state.with = std::move(d);
       self->after(1ms, look_after{});
       return {[self](const look_after&) {
@@ -173,7 +175,7 @@ bootstrap_actor spawn_bootstrap(const kernel::place& at, bootstrap_dependencies 
           the_rest();
         else
           create_namespaces(self, the_rest);
-        self->after(self->state.there ? look_every : 100ms, look_after{});
+        self->after(self->state.there ? bootstrap_look_every : 100ms, look_after{});
       }};
     },
     std::move(with));

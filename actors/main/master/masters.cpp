@@ -5,7 +5,7 @@
 namespace troupe::program {
 namespace {
 
-constexpr duration look_every = 1s;
+constexpr duration masters_look_every = 1s;
 
 masters_are told(const masters_known& k) {
   masters_are out{.since = k.since, .all = {}, .voters = k.voters, .api_port = k.api_port};
@@ -40,16 +40,16 @@ void take(follower_ptr self, const masters_are& m) {
   s.with.changed(before, now);
 }
 
-void look(follower_ptr self) {
+void look_at_masters(follower_ptr self) {
   auto& s = self->state;
-  self->after(look_every, look_for_masters{});
+  self->after(masters_look_every, look_for_masters{});
   if (s.with.each_round)
     s.with.each_round();
   auto known = s.with.board->get().all;
   if (known.empty())
     return;
   const auto& next = known[s.turn++ % known.size()];
-  self->ask(s.with.master(next.name), get_masters{}, look_every)
+  self->ask(s.with.master(next.name), get_masters{}, masters_look_every)
     .then([self](result<masters_are> r) {
       if (r)
         take(self, *r);
@@ -74,7 +74,7 @@ masters_follower spawn_masters_follower(const kernel::place& at, follower_depend
     [](follower_ptr self, follower_dependencies d) -> masters_follower::behavior_type {
       self->state.with = std::move(d);
       self->after(1ms, look_for_masters{});
-      return {[self](const look_for_masters&) { look(self); }};
+      return {[self](const look_for_masters&) { look_at_masters(self); }};
     },
     std::move(with));
 }

@@ -9,7 +9,7 @@ namespace {
 
 constexpr duration commit_deadline = 10s;
 constexpr duration outcome_wait = 5s;
-constexpr duration stuck = 1500ms;
+constexpr duration write_stuck = 1500ms;
 
 failure unknown(const std::string& why) {
   return {.reason = reason::timeout, .message = "the write's outcome is unknown: " + why};
@@ -103,10 +103,10 @@ void serve_outcomes(etcd_ptr self) {
       w.to.answer(unknown("it was applied in etcd and has not come back from there"));
       return true;
     }
-    late |= now - w.since >= stuck;
+    late |= now - w.since >= write_stuck;
     return false;
   });
-  if (late && now - s.stream_since >= stuck)
+  if (late && now - s.stream_since >= write_stuck)
     watch_again(self);
 }
 
