@@ -314,7 +314,10 @@ private:
 
   std::string missing_gates() const {
     std::string out;
+    constexpr std::size_t longest = 16U << 10U; // bytes; the status must fit into a request
     for (const auto& gate : pod_.readiness_gates) {
+      if (out.size() > longest)
+        return out + ", ...";
       const auto* found = find_before(gate);
       if (found == nullptr || found->value("status", "") != "True") {
         out += out.empty() ? "" : ", ";

@@ -25,7 +25,8 @@ from tests.harness import Client, Cluster
 pytestmark = [pytest.mark.containers, pytest.mark.destructive]
 
 # Each of these once stopped a process or kept others waiting.
-FOUND_FAULTS = ("Pod/metadata.ownerReferences", "Pod/spec.topologySpreadConstraints", "ServiceAccount/secrets")
+FOUND_FAULTS = ("Pod/metadata.ownerReferences", "Pod/spec.readinessGates", "Pod/spec.topologySpreadConstraints",
+                "ServiceAccount/secrets")
 
 
 @pytest.fixture
