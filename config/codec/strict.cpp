@@ -6,6 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,16 @@ std::string fields_of_form(const nlohmann::json& form) {
   return out.empty() ? "there are no fields here" : out;
 }
 
+/// An unknown key as a message may show it. With a colon or a space left out, the value that
+/// follows is part of the key, and that may be a secret.
+std::string shown_key(const std::string& key) {
+  constexpr std::size_t longest_name = 30; // base64 of a key has a '=' or is longer
+  auto end = std::min(key.size(), key.find_first_of(": "));
+  if (end > longest_name || key.find_first_of("=+/") < end)
+    return "(not shown)";
+  return end == key.size() ? key : key.substr(0, end) + " (write KEY: VALUE, with a space)";
+}
+
 /// Goes no deeper than the form does.
 // NOLINTNEXTLINE(misc-no-recursion)
 result<void> check_form(const nlohmann::json& value, const nlohmann::json& form,
@@ -31,11 +42,12 @@ result<void> check_form(const nlohmann::json& value, const nlohmann::json& form,
     if (!value.is_object())
       return not_understood(path, "it must be a mapping of KEY: VALUE");
     for (const auto& field : value.items()) {
-      auto inner = path.empty() ? field.key() : path + "." + field.key();
+      auto before = path.empty() ? path : path + ".";
       if (!form.contains(field.key()))
-        return not_understood(inner, "unknown field; " + fields_of_form(form));
+        return not_understood(before + shown_key(field.key()),
+                              "unknown field; " + fields_of_form(form));
       if (!field.value().is_null())
-        CHECK_RETURN(check_form(field.value(), form[field.key()], inner));
+        CHECK_RETURN(check_form(field.value(), form[field.key()], before + field.key()));
     }
   } else if (form.is_array()) {
     if (!value.is_array())

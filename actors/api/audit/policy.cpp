@@ -2,6 +2,7 @@
 
 #include "actors/api/rules/checks.hpp"
 #include "config/codec/strict.hpp"
+#include "config/schema/schema.hpp"
 
 #include <algorithm>
 #include <array>
@@ -64,6 +65,17 @@ result<void> check_lower_case(const texts& names, const std::string& where) {
   return {};
 }
 
+/// Fails on the singular of a built-in resource. Other names may be those of later releases.
+result<void> check_plurals(const resource_rule& r, const std::string& where) {
+  auto catalog = schema::built_in();
+  for (const auto& name : r.resources)
+    for (const auto* kind : catalog->resources())
+      if (kind->group == r.group && kind->singular != kind->plural
+          && kind->singular == name.substr(0, name.find('/')))
+        return wrong(where, '"' + name + "\" matches nothing; write " + std::string{kind->plural});
+  return {};
+}
+
 /// Fails on a part of a rule that no request can match.
 result<void> check_matchable(const rule& r, const std::string& where) {
   CHECK_RETURN(check_lower_case(r.verbs, where + ".verbs"));
@@ -71,6 +83,7 @@ result<void> check_matchable(const rule& r, const std::string& where) {
   for (const auto& x : r.resources) {
     CHECK_RETURN(check_lower_case(x.resources, where + ".resources"));
     CHECK_RETURN(check_lower_case({x.group}, where + ".resources"));
+    CHECK_RETURN(check_plurals(x, where + ".resources"));
     if (x.group.find('/') != std::string::npos)
       return wrong(where + ".resources", "write the group \"" + x.group + "\" without a version");
     if (x.resources.empty() && !x.names.empty())
@@ -88,7 +101,8 @@ result<rule> read_rule(const json& r, const std::string& where) {
   auto name = text_of(r, "level");
   auto at = std::find(levels.begin(), levels.end(), name);
   if (at == levels.end())
-    return wrong(where + ".level", "unknown level \"" + name + "\"");
+    return wrong(where + ".level", "unknown level \"" + name
+                                     + "\"; write None, Metadata, Request or RequestResponse");
   out.level = static_cast<level>(at - levels.begin());
   out.users = list(r, "users");
   out.groups = list(r, "userGroups");
