@@ -152,7 +152,10 @@ result<int> start_master(const common_options& common, const member_options& o) 
   if (o.new_cluster) {
     OR_RETURN(auto with, join::found(enters));
     std::cout << with.data_dir << "/kubeconfig" << std::endl;
-    return begin(with);
+    auto ended = begin(with);
+    if (!ended)
+      join::undo_founding(with);
+    return ended;
   }
   if (o.join.empty())
     return not_a_member(common, "found a cluster with --new-cluster, or join one with --join "

@@ -186,6 +186,12 @@ result<void> check_store(const settings::master& with) {
 template <class T> result<T> own_settings(const enter_options& o) {
   OR_RETURN(auto was, pki::read_file(config_file(o.data_dir)));
   auto out = load<T>(o, was);
+  if (out && !fs::exists(pki_dir(*out)) && !fs::exists(o.data_dir + "/store"))
+    return failure{.reason = reason::conflict,
+                   .message =
+                     config_file(o.data_dir) + " is there, but " + pki_dir(*out)
+                     + " is not. If you wrote that file, move it out of the data directory "
+                       "and name it with --config: Troupe keeps its own settings there"};
   if (out)
     return out;
   auto why = std::move(out).error();
@@ -218,6 +224,12 @@ result<settings::master> found(const enter_options& o, founding begins) {
   CHECK_RETURN(write_master(with, *begins.secrets, std::nullopt));
   CHECK_RETURN(remember(with));
   return with;
+}
+
+void undo_founding(const settings::master& with) {
+  std::error_code ignored; // the failure of the start is what the user must see
+  if (with.etcd_servers.empty() && !fs::exists(with.data_dir + "/store"))
+    fs::remove(config_file(with.data_dir), ignored);
 }
 
 std::string member_address(const settings::master& with) {

@@ -44,6 +44,9 @@ struct founding {
 };
 /// A cluster of one master. Fails before it writes anything when another's files are in the way.
 result<settings::master> found(const enter_options& o, founding begins = {});
+/// After a first start that failed before it made a store: removes the settings that `found` saved,
+/// so that the next try does not inherit their mistake. The keys stay, and are used then.
+void undo_founding(const settings::master& with);
 /// NAME=HOST:PORT, at which the others reach it.
 std::string member_address(const settings::master& with);
 /// The settings of a master that is the only one now, remembered.

@@ -66,11 +66,34 @@ def test_every_file_is_read_whole(tmp_path, name, spoil, said):
     ("auditPolicyFile", "verbs: [create]", "namespaces: [no]", "rules[0].namespaces[0]: it must be a string"),
     ("auditPolicyFile", "verbs: [create]", "omitManagedFields: 'true'", "true or false"),
     ("auditPolicyFile", "[secrets]", "[Secrets]", "lower case"),
+    ("auditPolicyFile", "[secrets]", "[secret]", "write secrets"),
     ("auditPolicyFile", 'group: ""', "group: apps/v1", "without a version"),
     ("auditWebhookConfigFile", "server:", "certificate-autority: ca, server:", "certificate-autority: unknown"),
     ("--config", "clusterName: mine", "oidcRequiredClaim: {team: [a]}", "plain values")])
 def test_a_mistake_is_refused_by_name(tmp_path, name, right, wrong, said):
     assert said in refusal(tmp_path, name, FILES[name].replace(right, wrong))
+
+
+@pytest.mark.parametrize("typo", ["secret:", "secret ", ""])
+def test_a_typo_beside_a_key_does_not_print_it(tmp_path, typo):
+    said = refusal(tmp_path, "encryptionProviderConfig", ENCRYPTION.replace("secret: ", typo))
+    assert "unknown field" in said and "MDEy" not in said
+
+
+@pytest.mark.parametrize("mistake", ["enableAdmissionPlugins=AlwaysPullImage", "controllers=none-such",
+                                     "auditPolicyFile=/none/such"])
+def test_a_refused_founding_does_not_keep_the_mistake(tmp_path, mistake):
+    with Machine(tmp_path) as master:
+        master.refusal("master", "--new-cluster", *master.sets("master", mistake))
+        master.serve("--new-cluster")
+
+
+def test_a_settings_file_in_an_empty_data_directory_is_kept_and_explained(tmp_path):
+    machine = Machine(tmp_path)
+    machine.dir.mkdir(exist_ok=True)
+    (machine.dir / "config.yaml").write_text("eventTTL: 2h\n")
+    assert "name it with --config" in machine.refusal("master", "--new-cluster", *machine.sets("master"))
+    assert (machine.dir / "config.yaml").read_text() == "eventTTL: 2h\n"
 
 
 def test_files_as_editors_and_templates_save_them_take_effect(tmp_path):
