@@ -10,7 +10,8 @@ namespace {
 
 std::string named(const json& object) {
   auto ns = namespace_of(object);
-  return lower(text(object, {"kind"})) + " " + (ns.empty() ? "" : ns + "/") + name_of(object);
+  auto kind = lower(text(object, {"kind"})); // none where only the metadata was read
+  return (kind.empty() ? "" : kind + " ") + (ns.empty() ? "" : ns + "/") + name_of(object);
 }
 
 std::string in_words(const json& value) {
