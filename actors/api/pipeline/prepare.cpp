@@ -158,6 +158,8 @@ result<step> run(const api::request& r, const store::view& view, const environme
   auto out = dispatch(c);
   if (out && c.request.options.dry_run)
     out = as_dry_run(std::move(*out));
+  if (c.request.options.dry_run) // a delete's body says so, and most records have no body
+    c.notes.emplace_back("troupe.io/dry-run", "true");
   if (r.trail)
     r.trail->notes = std::move(c.notes);
   if (!out) {

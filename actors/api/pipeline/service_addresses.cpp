@@ -6,6 +6,7 @@
 #include "config/api/peek.hpp"
 
 #include <algorithm>
+#include <arpa/inet.h>
 #include <set>
 
 namespace troupe::pipeline {
@@ -13,12 +14,20 @@ namespace {
 
 using address_set = std::set<std::string>;
 
+/// An IPv4 address in IPv6's form (::ffff:10.0.0.1) as IPv4; any other text as it is.
+std::string unmapped(const std::string& address) {
+  in6_addr parsed{};
+  if (inet_pton(AF_INET6, address.c_str(), &parsed) != 1 || !IN6_IS_ADDR_V4MAPPED(&parsed))
+    return address;
+  return api::ipv4_range{.base = ntohl(parsed.s6_addr32[3]), .bits = 32}.text();
+}
+
 /// The texts of a list, or of a member of each of its items.
 address_set addresses_in(const json& list, const char* field = nullptr) {
   address_set out;
   for (const auto& item : list)
     if (const auto& text = field != nullptr ? rules::member(item, field) : item; text.is_string())
-      out.insert(text.get<std::string>());
+      out.insert(unmapped(text.get<std::string>()));
   return out;
 }
 
@@ -37,7 +46,7 @@ struct address_claims {
       reserved_ip = ip;
     external = addresses_in(member(spec, "externalIPs"));
     if (auto ip = rules::text_of(spec, "loadBalancerIP"); !ip.empty())
-      wished.insert(ip);
+      wished.insert(unmapped(ip));
     balanced =
       addresses_in(member(member(member(service, "status"), "loadBalancer"), "ingress"), "ip");
     for (const auto& port : member(spec, "ports"))

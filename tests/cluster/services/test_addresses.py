@@ -31,6 +31,7 @@ def foreign(cluster, admin):
     node = admin.get("/api/v1/nodes/node-1").ok()["status"]["addresses"][0]["address"]
     yield {DNS: "DNS", "10.96.0.1": "API", other["spec"]["clusterIP"]: "cluster IPs", "10.244.0.7": "pods",
            "127.0.0.53": "loopback", "203.0.113.1": "another namespace", "203.0.113.2": "another namespace",
+           f"::ffff:{DNS}": "DNS", f"::FFFF:{node}": node,
            node: node, masters["subsets"][0]["addresses"][0]["ip"]: " is "}
     admin.delete(path).ok()
 
