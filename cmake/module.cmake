@@ -6,19 +6,21 @@
 function(troupe_group target name)
   set(group ${CMAKE_CURRENT_BINARY_DIR}/${name}.group.cpp)
   set(text "")
+  get_target_property(sources ${target} SOURCES)
   foreach(source ${ARGN})
     get_filename_component(path ${source} ABSOLUTE)
     cmake_path(IS_PREFIX PROJECT_BINARY_DIR ${path} generated)
     if(generated)
       file(RELATIVE_PATH path ${CMAKE_CURRENT_BINARY_DIR} ${path})
+      set_source_files_properties(${source} PROPERTIES HEADER_FILE_ONLY ON) # still made first
     else()
       file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${path})
+      list(REMOVE_ITEM sources ${source})
     endif()
     string(APPEND text "#include \"${path}\"\n")
   endforeach()
   file(CONFIGURE OUTPUT ${group} CONTENT "${text}" @ONLY)
-  set_source_files_properties(${ARGN} PROPERTIES HEADER_FILE_ONLY ON)
-  target_sources(${target} PRIVATE ${group})
+  set_property(TARGET ${target} PROPERTY SOURCES ${sources} ${group})
 endfunction()
 
 # With TROUPE_UNITY (release, CI) the sources of a target are one group (docs/adr/0013). Names in
