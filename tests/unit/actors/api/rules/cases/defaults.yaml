@@ -60,7 +60,7 @@
 - rule: a service with external addresses lets all nodes answer
   of: service
   set: {/spec/externalIPs: [10.9.8.7]}
-  gives: {/spec/externalTrafficPolicy: Cluster, /status: {loadBalancer: {}}}
+  gives: {/spec/externalTrafficPolicy: Cluster, /status/loadBalancer: {}, /status/conditions/0/type: troupe.io/AddressesTrusted}
 - rule: a load balancer's address is one of a virtual host
   of: service
   set: {/spec/type: LoadBalancer}
