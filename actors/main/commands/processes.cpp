@@ -145,6 +145,7 @@ result<int> start_master(const common_options& common, const member_options& o) 
   }
   if (join::is_member(common.data_dir)) {
     OR_RETURN(auto with, join::own_settings<settings::master>(enters));
+    CHECK_RETURN(join::check_entered(common.data_dir, with));
     if (!o.new_cluster) // else it was interrupted before its first start
       CHECK_RETURN(join::check_store(with));
     return begin(with);
@@ -176,7 +177,10 @@ result<int> start_node(const common_options& common, const member_options& o) {
   }
   if (join::is_member(common.data_dir)) {
     OR_RETURN(auto with, join::own_settings<settings::node>(enters));
-    return begin(with);
+    auto ended = begin(with);
+    if (!ended) // then this is the cause, and says more than a missing file
+      CHECK_RETURN(join::check_entered(common.data_dir, with));
+    return ended;
   }
   OR_RETURN(enters.token, given_token(o));
   OR_RETURN(enters, with_settings(std::move(enters)));

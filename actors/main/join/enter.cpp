@@ -183,15 +183,20 @@ result<void> check_store(const settings::master& with) {
                    + " and join again"};
 }
 
+template <class T> result<void> check_entered(const std::string& data_dir, const T& with) {
+  if (fs::exists(pki_dir(with)) || fs::exists(data_dir + "/store"))
+    return {};
+  return failure{.reason = reason::conflict,
+                 .message = config_file(data_dir) + " is there, but " + pki_dir(with)
+                            + " is not. If you wrote that file, move it out of the data directory "
+                              "and name it with --config: Troupe keeps its own settings there"};
+}
+template result<void> check_entered(const std::string&, const settings::master&);
+template result<void> check_entered(const std::string&, const settings::node&);
+
 template <class T> result<T> own_settings(const enter_options& o) {
   OR_RETURN(auto was, pki::read_file(config_file(o.data_dir)));
   auto out = load<T>(o, was);
-  if (out && !fs::exists(pki_dir(*out)) && !fs::exists(o.data_dir + "/store"))
-    return failure{.reason = reason::conflict,
-                   .message =
-                     config_file(o.data_dir) + " is there, but " + pki_dir(*out)
-                     + " is not. If you wrote that file, move it out of the data directory "
-                       "and name it with --config: Troupe keeps its own settings there"};
   if (out)
     return out;
   auto why = std::move(out).error();

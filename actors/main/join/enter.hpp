@@ -33,6 +33,8 @@ bool is_member(const std::string& data_dir);
 /// Fails when the store of a master that is a member is gone: with an empty log it would found the
 /// cluster a second time, or vote twice.
 result<void> check_store(const settings::master& with);
+/// Fails when `data_dir` has settings, but neither keys nor a store: then a user wrote them.
+template <class T> result<void> check_entered(const std::string& data_dir, const T& with);
 /// Its settings from then, with today's --set. T: settings::master or settings::node.
 template <class T> result<T> own_settings(const enter_options& o);
 
