@@ -1,0 +1,6 @@
+# Only agent/ is made of actors. The rest runs in `troupe chaos` and in the simulation.
+foreach(part model run observers report agent remote)
+  if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
+    add_subdirectory(${part})
+  endif()
+endforeach()

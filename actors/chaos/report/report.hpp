@@ -1,0 +1,18 @@
+// An outcome for people and for programs. Pure. Texts of users and of the cluster stay text.
+#pragma once
+
+#include "actors/chaos/model/outcome.hpp"
+
+namespace troupe::chaos {
+
+/// The verdict in sentences. A broken one ends with the seed, the command that repeats it, and the
+/// console's address at the moment of the first break.
+std::string text_report(const outcome& o);
+/// One line of progress, without a line feed.
+std::string progress_line(const outcome& o, const event& e);
+std::string json_report(const outcome& o);
+std::string junit_report(const outcome& o);
+/// One file that needs no other, with the time line.
+std::string html_report(const outcome& o);
+
+} // namespace troupe::chaos
