@@ -1,0 +1,1 @@
+troupe_module(chaos_record SOURCES format.cpp publisher.cpp USES chaos_report)
