@@ -1,6 +1,7 @@
 #include "config/settings/settings.hpp"
 
 #include "config/base/encoding.hpp"
+#include "config/base/nearest.hpp"
 #include "config/codec/strict.hpp"
 #include "config/settings/table.hpp"
 #include "config/settings/values.hpp"
@@ -32,37 +33,16 @@ std::string environment_name(std::string_view key) {
   return out;
 }
 
-/// Levenshtein's distance, without regard to case.
-std::size_t distance(std::string_view a, std::string_view b) {
-  std::vector<std::size_t> row(b.size() + 1);
-  for (std::size_t j = 0; j <= b.size(); ++j)
-    row[j] = j;
-  for (std::size_t i = 1; i <= a.size(); ++i) {
-    auto corner = std::exchange(row[0], i);
-    for (std::size_t j = 1; j <= b.size(); ++j) {
-      auto same = std::tolower(a[i - 1]) == std::tolower(b[j - 1]);
-      auto best = std::min({row[j] + 1, row[j - 1] + 1, corner + (same ? 0 : 1)});
-      corner = std::exchange(row[j], best);
-    }
-  }
-  return row.back();
-}
-
 /// Without "master." or "node.".
 std::string_view plain(std::string_view key) { return key.substr(key.find('.') + 1); }
 
 template <class T> failure unknown_key(std::string_view key) {
-  std::string nearest;
-  auto best = std::max<std::size_t>(2, key.size() / 4) + 1;
+  std::vector<std::string_view> known;
   for (const auto& r : rows<T>())
-    for (std::string_view candidate : {std::string_view{r.key}, plain(r.key)})
-      if (auto d = distance(key, candidate); d < best) {
-        best = d;
-        nearest = candidate;
-      }
+    known.insert(known.end(), {r.key, plain(r.key)});
   auto text = "unknown key \"" + std::string{key} + "\"";
-  if (!nearest.empty())
-    text += ", did you mean \"" + nearest + "\"?";
+  if (auto near = nearest(key, known); !near.empty())
+    text += ", did you mean \"" + std::string{near} + "\"?";
   return {.reason = reason::invalid,
           .message = text,
           .causes = {{std::string{key}, "FieldValueNotSupported", text}}};
