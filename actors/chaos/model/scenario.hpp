@@ -42,8 +42,8 @@ struct fault_rule {
   std::string process{};
   std::string actor{}; // a pattern of paths, with * and **
   std::string pods{}; // KIND/NAME of their workload; empty: those that are expected, else the run's
-  std::optional<duration> at{}; // once, so long after the start; none: again and again
-  span_range every{};           // between two of them
+  std::optional<duration> at{}; // the first, so long after the start; none: within `every`
+  span_range every{};           // from the start of one to that of the next; 0: once
   span_range lasts{};
   bool operator==(const fault_rule&) const = default;
 };
