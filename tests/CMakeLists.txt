@@ -11,10 +11,6 @@ foreach(pch tests_pch tests_caf_pch)
 endforeach()
 target_precompile_headers(tests_caf_pch PRIVATE <caf/all.hpp>)
 
-# Checkers that judge histories, used by the simulation, the chaos and the end-to-end tests.
-add_library(tests_check STATIC support/linearizability.cpp)
-target_include_directories(tests_check PUBLIC ${PROJECT_SOURCE_DIR})
-
 foreach(part unit fuzz tidy simulation bench e2e chaos)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})

@@ -1,7 +1,7 @@
 # The judge of the histories that the chaos tests record; the tests themselves are programs to be
 # run against the built troupe (README.md).
 add_library(tests_chaos STATIC history.cpp)
-target_link_libraries(tests_chaos PUBLIC tests_check config_base nlohmann_json::nlohmann_json)
+target_link_libraries(tests_chaos PUBLIC chaos_linearizability config_base nlohmann_json::nlohmann_json)
 
 add_executable(check-history check_history.cpp)
 target_link_libraries(check-history PRIVATE tests_chaos)

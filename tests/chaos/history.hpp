@@ -1,8 +1,8 @@
 // A history of a chaos run: read from JSON lines, judged key by key.
 #pragma once
 
+#include "actors/chaos/observers/data/linearizability.hpp"
 #include "config/base/result.hpp"
-#include "tests/support/linearizability.hpp"
 
 #include <istream>
 

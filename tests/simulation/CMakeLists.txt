@@ -10,7 +10,7 @@ add_library(tests_seeds STATIC
   seeds.cpp clients.cpp watchers.cpp faults.cpp faults_at_steps.cpp figure_8.cpp
   operators.cpp checks.cpp)
 troupe_unity(tests_seeds watchers.cpp)
-target_link_libraries(tests_seeds PUBLIC tests_check tests_cluster)
+target_link_libraries(tests_seeds PUBLIC chaos_linearizability tests_cluster)
 
 # The stores alone.
 add_executable(simulation main.cpp scenario.cpp)

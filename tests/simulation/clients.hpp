@@ -1,8 +1,8 @@
 // Clients that read, write and compare-and-swap shared keys through any master, and what they saw.
 #pragma once
 
+#include "actors/chaos/observers/data/linearizability.hpp"
 #include "tests/simulation/cluster.hpp"
-#include "tests/support/linearizability.hpp"
 
 namespace troupe::sim {
 

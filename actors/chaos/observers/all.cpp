@@ -2,8 +2,10 @@
 
 namespace troupe::chaos {
 
-observers all_observers([[maybe_unused]] stage& s) {
+observers all_observers(stage& s) {
   observers all;
+  add_process_observers(s, all);
+  add_data_observers(s, all);
   return all;
 }
 

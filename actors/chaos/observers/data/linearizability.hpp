@@ -44,4 +44,9 @@ std::string describe(const operation& op);
 /// Checks every key. `max_steps` bounds the search per key.
 verdict linearizable(const std::vector<operation>& history, std::uint64_t max_steps = 20'000'000);
 
+/// Of one key's history that is not linearizable: the few operations that show it, by start. They
+/// come from its shortest beginning that no later operation can save. A swap whose condition does
+/// not matter is given as a write. `max_steps` bounds each of the many searches.
+std::vector<operation> witness(const std::vector<operation>& history, std::uint64_t max_steps);
+
 } // namespace troupe::check

@@ -1,5 +1,5 @@
+#include "actors/chaos/observers/data/linearizability.hpp"
 #include "config/base/random.hpp"
-#include "tests/support/linearizability.hpp"
 
 #include <doctest/doctest.h>
 

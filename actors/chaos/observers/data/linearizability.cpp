@@ -1,4 +1,4 @@
-#include "tests/support/linearizability.hpp"
+#include "actors/chaos/observers/data/linearizability.hpp"
 
 #include <algorithm>
 #include <limits>

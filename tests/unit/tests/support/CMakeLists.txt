@@ -1,1 +1,0 @@
-troupe_test(unit_tests_support SOURCES linearizability_test.cpp USES tests_check config_base)
