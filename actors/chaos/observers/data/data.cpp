@@ -132,8 +132,12 @@ private:
     if (!books_->pauses)
       return;
     auto& journal = stage_.journal;
-    for (const auto& blows = journal.so_far.blows; blows_ < blows.size(); ++blows_)
-      if (const auto& b = blows[blows_]; b.skipped.empty() && masters_.contains(b.what.process))
+    // A blow that is refused leaves the journal again, so the latest wait.
+    const auto settled = judged_ ? instant::max() : stage_.world.now() - 15s;
+    for (const auto& all = journal.so_far.blows; blows_ < all.size() && all[blows_].at < settled;
+         ++blows_)
+      if (const auto& b = all[blows_]; b.skipped.empty() && masters_.contains(b.what.process)
+                                       && std::exchange(counted_, b.number) != b.number)
         books_->pauses->struck(b.at);
     const auto& limit = stage_.scenario.expect.write_within;
     const auto pause = longest();
@@ -154,7 +158,8 @@ private:
   std::shared_ptr<books> books_;
   stage& stage_;
   std::set<std::string> masters_;
-  std::size_t blows_ = 0; // of the journal's, that were looked at
+  std::size_t blows_ = 0;     // of the journal's, that were looked at
+  std::uint32_t counted_ = 0; // the last fault; one on all masters has several blows
   bool broken_ = false, judged_ = false;
 };
 

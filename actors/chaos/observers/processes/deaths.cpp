@@ -33,7 +33,7 @@ bool follows_from(const std::string& path, const std::string& why, const std::st
 }
 
 /// The blows on the process, oldest first, that may have taken effect within the restart's time or
-/// `earlier`. One whose order failed counts too: only the answer may have been lost.
+/// `earlier`.
 std::vector<const blow*> blows_near(const restart& r, std::span<const blow> blows,
                                     duration earlier) {
   std::vector<const blow*> out;
@@ -41,7 +41,7 @@ std::vector<const blow*> blows_near(const restart& r, std::span<const blow> blow
   for (const auto& b : blows | std::views::reverse) {
     if (b.at + 2 * longest_fault < from)
       break;
-    if (b.what.process == r.process && b.at <= r.before + deaths::grace / 2)
+    if (b.what.process == r.process && b.skipped.empty())
       out.push_back(&b);
   }
   std::ranges::reverse(out);
@@ -99,7 +99,6 @@ std::vector<restart> deaths::see(const picture& now, instant at) {
     see_actors(p, known, at, out);
     known.seen = at;
   }
-  open_.insert(open_.end(), out.begin(), out.end());
   return out;
 }
 
@@ -116,14 +115,6 @@ bool deaths::explain(const restart& r, std::span<const blow> blows) {
       return true;
   return std::cmp_greater(std::ranges::count_if(blows_near(r, blows, tolerance_span), kills_actor),
                           tolerated);
-}
-
-std::vector<restart> deaths::strays(std::span<const blow> blows, instant until) {
-  std::vector<restart> out;
-  for (auto& r : std::exchange(open_, {}))
-    if (!explain(r, blows))
-      (r.before < until ? out : open_).push_back(std::move(r));
-  return out;
 }
 
 std::size_t deaths::size() const {

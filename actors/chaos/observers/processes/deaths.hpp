@@ -19,16 +19,14 @@ struct restart {
 
 class deaths {
 public:
-  /// So long a restart waits for its fault: a picture may come before the answer to the order.
-  static constexpr duration grace = 10s;
   /// So long after its order a fault may still take effect.
   static constexpr duration reach = 15s;
 
   /// The restarts since the picture before. The first picture of a process shows none.
   std::vector<restart> see(const picture& now, instant at);
-  /// Takes the restarts that `blows`, all of the run so far, explain. Gives those that were seen
-  /// before `until` and are left.
-  std::vector<restart> strays(std::span<const blow> blows, instant until);
+  /// Whether one of `blows`, all that were ordered so far, explains it. To be asked once for each
+  /// restart: a fault explains only one new life.
+  bool explain(const restart& r, std::span<const blow> blows);
 
   std::size_t size() const; // actors that it remembers
 
@@ -47,10 +45,8 @@ private:
 
   static void see_actors(const seen_process& p, known_process& known, instant at,
                          std::vector<restart>& out);
-  bool explain(const restart& r, std::span<const blow> blows);
 
   std::map<std::string, known_process> known_;
-  std::vector<restart> open_;
 };
 
 } // namespace troupe::chaos::processes

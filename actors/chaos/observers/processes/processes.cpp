@@ -47,13 +47,13 @@ public:
          .at = at,
          .text = name_of(r) + " is started again" + (r.why.empty() ? "" : ": " + r.why),
          .actor = name_of(r)});
+      if (!deaths_.explain(r, stage_.journal.so_far.blows))
+        blame(r);
     }
-    blame(at - deaths::grace);
     take_roll(now, at);
   }
 
   void judge(std::function<void()> done) override {
-    blame(instant::max());
     if (!seen_)
       stage_.journal.unchecked(name, "No master told of the processes.");
     else if (process_restarts_ + actor_restarts_ == 0)
@@ -109,14 +109,13 @@ private:
           unrest_ = one + " is gone";
   }
 
-  void blame(instant until) {
+  void blame(const restart& r) {
     auto& journal = stage_.journal;
-    for (const auto& r : deaths_.strays(journal.so_far.blows, until))
-      journal.broke(name, r.before,
-                    (r.actor ? "The actor " : "The process ") + name_of(r) + " died between "
-                      + span_text(std::max<duration>(r.after - journal.so_far.began, 0s)) + " and "
-                      + span_text(r.before - journal.so_far.began) + ", and no fault explains it. "
-                      + (r.actor ? "The reason: " + r.why + "." : "Its log says why."));
+    journal.broke(name, r.before,
+                  (r.actor ? "The actor " : "The process ") + name_of(r) + " died between "
+                    + span_text(std::max<duration>(r.after - journal.so_far.began, 0s)) + " and "
+                    + span_text(r.before - journal.so_far.began) + ", and no fault explains it. "
+                    + (r.actor ? "The reason: " + r.why + "." : "Its log says why."));
   }
 
   stage& stage_;

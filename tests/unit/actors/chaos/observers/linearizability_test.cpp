@@ -93,6 +93,8 @@ TEST_CASE("linearizability: known histories") {
   for (const auto& r : rows) {
     INFO(r.story);
     CHECK(linearizable(r.history).linearizable == r.good);
+    if (!r.good)
+      CHECK_FALSE(linearizable(witness(r.history, 1000)).linearizable);
   }
 }
 
@@ -153,6 +155,21 @@ TEST_CASE("linearizability: histories of a real register pass, with one read ben
     REQUIRE(bent != history.end());
     bent->result = 1'000'000; // never written
     CHECK_FALSE(linearizable(history).linearizable);
+  }
+}
+
+TEST_CASE("linearizability: of a long history with a stale read, three operations are shown") {
+  random_source random{3};
+  for (int round = 0; round < 20; ++round) {
+    auto history = real_history(random, 8, 300);
+    auto is_read = [](const operation& op) { return op.what == kind::read && op.result != 0; };
+    const auto early = std::ranges::find_if(history, is_read);
+    const auto late = std::find_if(history.begin() + 200, history.end(), is_read);
+    late->result = early->result;
+    const auto few = witness(history, 20'000);
+    REQUIRE(few.size() == 3);
+    CHECK(few.back().start == late->start);
+    CHECK(std::ranges::count(few, late->result, &operation::argument) == 1);
   }
 }
 
