@@ -5,7 +5,7 @@
 namespace troupe::fuzz {
 
 std::span<const surface> surfaces() {
-  static constexpr std::array<surface, 17> all{{{"json", run_json},
+  static constexpr std::array<surface, 18> all{{{"json", run_json},
                                                 {"yaml", run_yaml},
                                                 {"protobuf", run_protobuf},
                                                 {"patches", run_patches},
@@ -13,6 +13,7 @@ std::span<const surface> surfaces() {
                                                 {"batch", run_batch},
                                                 {"cel_syntax", run_cel_syntax},
                                                 {"cel_programs", run_cel_programs},
+                                                {"scenarios", run_scenarios},
                                                 {"selectors", run_selectors},
                                                 {"http", run_http},
                                                 {"dns", run_dns},

@@ -172,7 +172,7 @@ fault unaimed(const fault_rule& rule, const planned_fault& planned) {
   out.actor = rule.actor;
   out.lasts = planned.lasts;
   if (facts_of(out.kind).strikes == target::pod)
-    out.ns = out.pod = "*";
+    out.process = out.ns = out.pod = "*";
   return out;
 }
 

@@ -1,0 +1,23 @@
+// Files of chaos scenarios.
+#include "actors/chaos/run/read.hpp"
+#include "actors/chaos/run/victims.hpp"
+#include "config/base/printable.hpp"
+#include "tests/fuzz/surfaces.hpp"
+
+namespace troupe::fuzz {
+
+void run_scenarios(std::string_view bytes) {
+  const auto read = chaos::read_scenario(bytes, "f");
+  if (!read) {
+    const auto& said = read.error().message;
+    expect(said.starts_with("f:") && said[2] >= '1' && said[2] <= '9', "a mistake has its line");
+    expect(printable_line(said) == said, "a mistake is one printable line");
+    return;
+  }
+  for (const auto& rule : read->faults)
+    for (auto lasts : {rule.lasts.least, rule.lasts.most})
+      expect(chaos::check(chaos::unaimed(rule, {.lasts = lasts})).has_value(),
+             "a process takes every fault of a scenario that was read");
+}
+
+} // namespace troupe::fuzz
