@@ -101,7 +101,8 @@ std::string_view why_kill_only(std::string_view path) {
     return "the store relies on getting each message once and in order";
   if (path.empty() || path == "leader")
     return "it has to end its children in time";
-  if (top == "debugger" || top == "debug-gateway")
+  if (top == "debugger" || top == "debug-gateway" || top == "chaos"
+      || top == "chaos-gateway")
     return "it is what ends pauses";
   return {};
 }

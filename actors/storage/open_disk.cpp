@@ -1,4 +1,6 @@
 // The real drivers under a replica; apart, so that the simulation links no RocksDB.
+#include "actors/storage/open_disk.hpp"
+
 #include "actors/storage/generation.hpp"
 #include "actors/storage/recover.hpp"
 #include "actors/storage/restore.hpp"
@@ -75,8 +77,9 @@ result<survivor> recover_alone(const recover_options& o) {
   return std::move(of.found);
 }
 
-result<opened_store> open_store(const store_options& o) {
-  auto files = wal::posix_files();
+result<opened_store> open_store(const store_options& o) { return open_disk(o, wal::posix_files()); }
+
+result<opened_store> open_disk(const store_options& o, std::shared_ptr<wal::file_layer> files) {
   CHECK_RETURN(files->make_directory(o.directory));
   OR_RETURN(auto identity, load_identity(*files, o.directory)); // before RocksDB touches anything
   (void)identity;

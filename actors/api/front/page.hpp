@@ -40,6 +40,9 @@ struct page_entry {
   page_rights rights;
   page_audit audit;
   page serve;
+  /// What the request asks for, as the annotation troupe.io/order of its audit record. Called for
+  /// whoever asks, before that is judged. May be null; empty: no annotation.
+  std::function<std::string(const http::request& what)> describe{};
 };
 
 /// The page with the longest prefix that the target's path begins with; null: none.

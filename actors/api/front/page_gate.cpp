@@ -50,6 +50,9 @@ void serve_page(pointer self, const page_entry& page, http::request what, const 
   auto shown = http::credentials_of(what);
   auto asks = path_request(what, who, shown.value_or({}));
   auto seen = page.audit == page_audit::recorded ? record_page(self, what, asks, to) : nullptr;
+  if (asks.trail && page.describe)
+    if (auto text = page.describe(what); !text.empty())
+      asks.trail->notes.emplace_back("troupe.io/order", std::move(text));
   if (!shown)
     return to.answer(http::failure_response(shown.error()));
   if (!asks.trail)

@@ -2,12 +2,13 @@
 
 #include "actors/api/admission/chain.hpp"
 #include "actors/api/worker/timed_admission.hpp"
+#include "actors/chaos/agent/host_body.hpp"
 #include "actors/main/master/master_process.hpp"
 #include "actors/main/master/observers.hpp"
 #include "actors/main/master/trace_export.hpp"
 #include "actors/main/process/pages.hpp"
 #include "actors/main/process/version.hpp"
-#include "actors/storage/open.hpp"
+#include "actors/storage/open_disk.hpp"
 #include "config/pki/files.hpp"
 #include "runtime/host/memory.hpp"
 #include "runtime/host/open_files.hpp"
@@ -66,12 +67,13 @@ result<kernel::tree> master::tree(bool schedules) {
   storage::opened_store opened;
   opened.keys = keys;
   if (!etcd_) {
-    OR_RETURN(opened, storage::open_store({.directory = with_.data_dir + "/store",
-                                           .cluster = with_.cluster,
-                                           .member = with_.name,
-                                           .number = with_.number,
-                                           .founders = founders_of(with_),
-                                           .keys = keys}));
+    OR_RETURN(opened, storage::open_disk({.directory = with_.data_dir + "/store",
+                                          .cluster = with_.cluster,
+                                          .member = with_.name,
+                                          .number = with_.number,
+                                          .founders = founders_of(with_),
+                                          .keys = keys},
+                                         host_.seams().files()));
     if (!opened.damage.empty())
       std::cerr << "troupe: " << opened.damage
                 << "; that file is left as it is, and the other masters are asked to take "
@@ -126,6 +128,7 @@ void master::leave(caf::actor_system& system) {
 result<int> master::run(bool schedules) {
   OR_RETURN(auto t, tree(schedules));
   add_debugger(t);
+  add_chaos(t);
   offer_portals(host_.links(), wires_);
   host_.links().offer(renewal::portal_of(renewer_.handle()));
   host_.links().offer(portal_of(trace_.handle()));
@@ -152,6 +155,7 @@ result<int> run_master(const settings::master& with, bool schedules) {
               << std::endl;
     return removed_exit_code;
   }
+  chaos::wait_while_down(with.data_dir);
   OR_RETURN(auto s, load_secrets(with));
   master m{with, std::move(s)};
   return m.run(schedules);

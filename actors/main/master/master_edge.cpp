@@ -1,5 +1,6 @@
 // The actors at a master's edge, and what each is given.
 #include "actors/api/auth/authorize.hpp"
+#include "actors/chaos/agent/host_body.hpp"
 #include "actors/main/master/master_process.hpp"
 #include "actors/main/process/version.hpp"
 #include "actors/usage/gatherer.hpp"
@@ -123,6 +124,40 @@ void master::add_debugger(kernel::tree& to) {
   auto replica = caf::actor_cast<storage::peer_actor>(wires_.replica.slot().address());
   to.children.push_back(debug::gateway_child({&host_.links(), replica, leadership}, debug_));
   to.children.push_back(debug::agent_child(host_.process(), host_.links(), leadership));
+}
+
+void master::add_chaos(kernel::tree& to) {
+  auto masters = [board = masters_] {
+    auto known = board->get();
+    std::vector<chaos::known_master> out;
+    for (const auto& m : known.all)
+      out.push_back({.name = m.name,
+                     .https = {host_of(m.address), known.api_port},
+                     .votes = std::ranges::count(known.voters, m.name) > 0});
+    return out;
+  };
+  auto tls = [all = certificates_, ca = ca_of(secrets_)] {
+    auto own = all->get().at("peer");
+    return pki::tls_context::client({.certificate_pem = own.cert.to_pem(),
+                                     .key_pem = own.secret.private_pem(),
+                                     .ca_pem = ca,
+                                     .check = pki::peer_check::required});
+  };
+  to.children.push_back(
+    chaos::gateway_child({.links = &host_.links(),
+                          .api = wires_.api.front(),
+                          .leadership = [note = leadership_] { return note->get(); },
+                          .masters = masters,
+                          .tls = tls},
+                         chaos_gateway_));
+  chaos::host_facts facts{
+    .role = kernel::role::master, .data_dir = with_.data_dir, .seams = host_.seams()};
+  if (!etcd_)
+    facts.write_log = [replica = wires_.replica.handle()] {
+      kernel::tell(replica, storage::transact{});
+    };
+  to.children.push_back(
+    chaos::agent_child(host_.links(), chaos_agent_, {chaos::make_host_body(std::move(facts))}));
 }
 
 } // namespace troupe::program

@@ -58,7 +58,9 @@ std::vector<front::page_entry> master::pages() {
                    debug);
   out.push_back(why_page(trace_everywhere()));
   out.push_back(backup_page(backups_.handle()));
-  for (const auto& more : {console::pages(usher_.handle()), members_pages(members_.handle())})
+  out.push_back(chaos::agent_page(host_.process(), chaos_agent_));
+  for (const auto& more : {console::pages(usher_.handle()), members_pages(members_.handle()),
+                           chaos::gateway_pages(chaos_gateway_)})
     out.insert(out.end(), more.begin(), more.end());
   return out;
 }

@@ -5,6 +5,7 @@
 #include "actors/api/front/front.hpp"
 #include "actors/api/front/webhook.hpp"
 #include "actors/api/outbound/clients.hpp"
+#include "actors/chaos/agent/gateway.hpp"
 #include "actors/console/usher.hpp"
 #include "actors/debug/gateway.hpp"
 #include "actors/main/join/door.hpp"
@@ -64,6 +65,7 @@ private:
   kernel::child members();
   kernel::child backups();
   void add_debugger(kernel::tree& to);
+  void add_chaos(kernel::tree& to);
 
   // master_pages.cpp
   master_status status() const;
@@ -97,6 +99,8 @@ private:
   kernel::stable<renewal::renewer_actor> renewer_;
   kernel::stable<members_page_actor> members_;
   kernel::stable<debug::gateway_actor> debug_{host_.process()};
+  kernel::stable<chaos::gateway_actor> chaos_gateway_{host_.process()};
+  kernel::stable<chaos::agent_actor> chaos_agent_{host_.process()};
   kernel::stable<backup_page_actor> backups_;
   kernel::stable<trace_reader_actor> trace_;
   std::shared_ptr<kernel::blocking_pool> reader_ = kernel::make_blocking_pool("reader", 1);

@@ -20,6 +20,7 @@ kernel::child master::renewer() {
                                       out.insert(host_of(m.address));
                                     return out;
                                   }};
+  d.skew = [seams = host_.seams()] { return seams.skew(); };
   return {.name = "renewer",
           .spawn = [d](const kernel::place& at) { return renewal::spawn_renewer(at, d); },
           .slot = renewer_.slot()};
@@ -27,10 +28,10 @@ kernel::child master::renewer() {
 
 /// Signs its own ones.
 kernel::child master::keeper() {
-  auto issue = [shared = secrets_.shared, life = with_.certificate_duration](
+  auto issue = [shared = secrets_.shared, life = with_.certificate_duration, seams = host_.seams()](
                  const std::string& name, const pki::credential& old, instant now) {
     const auto& by = name == "front-proxy-client" ? shared.front_proxy_ca : shared.ca;
-    return by.issue(old.cert.about(), now, life);
+    return by.issue(old.cert.about(), now - seams.skew(), life); // TLS goes by the machine's clock
   };
   renewal::keeper_dependencies d{
     .kept = certificates_,

@@ -2,10 +2,13 @@
 
 #include "actors/api/front/front.hpp"
 #include "actors/api/http/mapping.hpp"
+#include "actors/chaos/agent/gateway.hpp"
+#include "actors/chaos/agent/host_body.hpp"
 #include "actors/client/failover.hpp"
 #include "actors/client/types.hpp"
 #include "actors/debug/agent.hpp"
 #include "actors/kernel/elastic_pool.hpp"
+#include "actors/kubelet/pod/make.hpp"
 #include "actors/kubelet/server/gate.hpp"
 #include "actors/kubelet/server/server.hpp"
 #include "actors/main/master/renewal/keeper.hpp"
@@ -80,6 +83,7 @@ private:
   result<kernel::child> network_child();
   kernel::child names_child();
   result<kernel::child> hollow_child();
+  kernel::child chaos_child();
   http::response import_image(const http::request& what);
 
   settings::node with_;
@@ -99,6 +103,7 @@ private:
   kernel::stable<kubelet::server_actor> server_;
   kernel::stable<kubelet::gate_actor> gate_;
   kernel::stable<usage::meter_actor> meter_{host_.process()};
+  kernel::stable<chaos::agent_actor> chaos_{host_.process()};
   kernel::stable<trace_reader_actor> trace_;
   std::shared_ptr<kernel::blocking_pool> files_ = kernel::make_blocking_pool("files", 2);
   std::shared_ptr<kernel::blocking_pool> network_pool_ = kernel::make_blocking_pool("network", 1);
@@ -107,6 +112,7 @@ private:
   network::drivers network_;
   names::started dns_;
   kubelet::recorder_actor recorder_; // the kubelet's, once that is assembled
+  engine::engine_actor engine_;      // likewise
   std::shared_ptr<board<std::string>> network_problem_ = std::make_shared<board<std::string>>();
   container_runtime runtime_;
   node_kubelet kubelet_{with_, runtime_};
@@ -183,6 +189,7 @@ result<void> node::start_https() {
         to.answer(http::failure_response(
           {.reason = reason::too_many_requests, .message = "too much is being imported"}));
     });
+  pages.push_back(chaos::agent_page(host_.process(), chaos_));
   auto metrics = [kept = certificates_, dns = dns_.server] {
     return renewal::metrics_of(kept->get()) + (dns ? dns->metrics() : "");
   };
@@ -236,6 +243,7 @@ result<kernel::tree> node::kubelet_tree() {
   k.own_ports = own_ports_of(with_);
   OR_RETURN(auto parts, kubelet_.assemble(host_.process(), std::move(wishes)));
   recorder_ = parts.recorder.handle();
+  engine_ = parts.engine.handle();
   kubelet::server_settings serves{
     .manager = parts.manager, .engine = parts.engine, .node = parts.facts, .readers = logs_};
   parts.tree.children.push_back(
@@ -300,6 +308,19 @@ result<kernel::child> node::hollow_child() {
   return hollow_nodes(host_.process(), with_, std::move(like), masters_->servers());
 }
 
+kernel::child node::chaos_child() {
+  chaos::host_facts facts{
+    .role = kernel::role::node, .data_dir = with_.data_dir, .seams = host_.seams()};
+  if (runtime_.driver) {
+    auto pods = wishes_.values.cgroup_root + "/kubepods";
+    facts.pods_cgroup = runtime_.is.systemd_cgroups ? kubelet::slice_of(pods) : pods;
+    if (runtime_.is.name == "containerd")
+      facts.runtime_socket = runtime_.own ? runtime_.own->socket() : with_.runtime_endpoint;
+  }
+  return chaos::agent_child(host_.links(), chaos_,
+                            {chaos::make_host_body(std::move(facts)), engine_});
+}
+
 result<kernel::tree> node::tree() {
   OR_RETURN(auto kubelet, kubelet_tree());
   OR_RETURN(auto network, network_child());
@@ -339,6 +360,7 @@ result<int> node::run() {
   CHECK_RETURN(start_https());
   OR_RETURN(auto t, tree());
   t.children.push_back(debug::agent_child(host_.process(), host_.links()));
+  t.children.push_back(chaos_child());
   auto code = host_.run(std::move(t));
   https_->stop(1s);
   network_pool_.reset(); // waits for the work under way
@@ -354,6 +376,7 @@ result<int> node::run() {
 result<int> run_node(const settings::node& with) {
   umask(022); // what containers see is not for this program's user alone
   OR_RETURN(auto wishes, wishes_of(with));
+  chaos::wait_while_down(with.data_dir);
   OR_RETURN(auto s, load_secrets(with));
   node n{with, std::move(wishes), std::move(s)};
   return n.run();

@@ -1,6 +1,5 @@
 #include "actors/main/process/host_process.hpp"
 
-#include "actors/kernel/links/asio/transport.hpp"
 #include "actors/main/process/link_types.hpp"
 #include "actors/main/process/version.hpp"
 #include "config/pki/key.hpp"
@@ -47,7 +46,7 @@ host_process::host_process(const host_options& o)
     , system_(std::make_unique<caf::actor_system>(config_)) {
   process_ = kernel::process::make(
     *system_, {.who = o.who, .seed = pki::random_number(), .trace_bytes = o.trace_bytes},
-    kernel::make_system_clock());
+    seams_.clock());
   archive_.reset(new traces::archive{process_->tracer(), o.trace},
                  [of = process_](traces::archive* a) { delete a; }); // whoever holds it holds both
   process_->on_fatal([this](const std::string& path, const failure& why) {
@@ -58,8 +57,8 @@ host_process::host_process(const host_options& o)
                 << "' died and this process cannot go on without it: " << why.message << std::endl;
     eventfd_write(fatal_, 1);
   });
-  auto transport = kernel::make_asio_transport(
-    {.credential = o.credential, .newest = o.newest, .ca_pem = o.ca_pem});
+  auto transport =
+    seams_.transport({.credential = o.credential, .newest = o.newest, .ca_pem = o.ca_pem});
   links_ = std::make_unique<kernel::links>(
     process_, link_types(), std::move(transport),
     kernel::link_settings{

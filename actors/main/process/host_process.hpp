@@ -2,6 +2,7 @@
 // signals.
 #pragma once
 
+#include "actors/chaos/agent/seams.hpp"
 #include "actors/kernel/links/links.hpp"
 #include "actors/kernel/process.hpp"
 #include "actors/kernel/supervision/supervisor.hpp"
@@ -49,6 +50,7 @@ public:
   const kernel::process_ptr& process() const { return process_; }
   kernel::links& links() { return *links_; }
   const std::shared_ptr<traces::archive>& archive() const { return archive_; }
+  const chaos::seams& seams() const { return seams_; }
   kernel::place root() const { return {.process = process_}; }
 
   /// Starts the tree and waits for a signal or a fatal death; stops the tree in order after a
@@ -66,6 +68,7 @@ private:
   int signals_ = -1;
   int fatal_ = -1; // eventfd
   std::atomic<bool> removed_{false};
+  chaos::seams seams_;
   config config_;
   std::unique_ptr<caf::actor_system> system_;
   kernel::process_ptr process_;

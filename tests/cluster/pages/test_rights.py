@@ -24,6 +24,10 @@ PAGES = [
     ("POST", "/troupe/kill?actor=none", POWERFUL, True, 404),
     ("POST", "/troupe/member/remove", POWERFUL, True, 400),
     ("POST", "/troupe/debug/show?actor=node-1/kubelet/recorder", POWERFUL, True, 200),
+    ("GET", "/troupe/chaos/processes", BY_PATH, False, 200),
+    ("POST", "/troupe/chaos/strike", POWERFUL, True, 400),
+    ("POST", "/troupe/chaos/heal", POWERFUL, True, 200),
+    ("POST", "/troupe/chaos/agent", ANYBODY, False, 403),  # a master's certificate
     ("GET", "/troupe/console/code", BY_PATH, True, 405),
     ("GET", "/troupe/console/session", ANYBODY, True, 405),
     ("GET", "/troupe/join", ANYBODY, True, 405),

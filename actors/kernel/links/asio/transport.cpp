@@ -268,6 +268,8 @@ void asio_transport::accept() {
 
 void asio_transport::greeted(const std::shared_ptr<lane_connection>& by, const greeting& said,
                              const identity& peer) {
+  if (settings_.reaches && !settings_.reaches(peer))
+    return by->drop();
   auto& half = half_[said.token];
   if (!half)
     half = add(said.token, false);
@@ -292,6 +294,8 @@ void asio_transport::dial(const std::shared_ptr<link>& of, const endpoint& to,
                           const identity& expected) {
   if (!find(of->id()))
     return; // closed already
+  if (settings_.reaches && !settings_.reaches(expected))
+    return of->end({.reason = reason::unavailable, .message = "no route to " + text_of(to)});
   auto by = std::make_shared<dialling>(loop());
   dialling_.emplace(of->id(), by);
   by->timer.expires_after(settings_.connect_deadline);

@@ -25,6 +25,8 @@ struct asio_transport_settings {
   std::size_t send_limit = std::size_t{16} << 20;    // bytes queued per lane
   std::size_t receive_window = std::size_t{8} << 20; // bytes delivered and not consumed, per lane
   std::size_t max_connections = 20000;               // accepted and open; more are closed at once
+  /// Asked on the transport's thread before a link comes up, whoever dials. Null: all may.
+  std::function<bool(const identity& peer)> reaches{};
 };
 
 std::unique_ptr<link_transport> make_asio_transport(asio_transport_settings with);

@@ -15,6 +15,8 @@ result<renewed> sign(const renewer_dependencies& with, const std::optional<kerne
                    .message = "only a node's certificate is renewed over a link"};
   OR_RETURN(auto asked, pki::signing_request::from_pem(m.request));
   OR_RETURN(auto granted, subject_for(peer->name, asked, with.taken()));
+  if (with.skew && with.skew() != 0s) // the node would be locked out until that time has come
+    return failure{.reason = reason::unavailable, .message = "the master's clock is off"};
   OR_RETURN(auto made, with.ca.sign(asked.public_key(), granted, now, with.life));
   return renewed{made.to_pem()};
 }

@@ -39,6 +39,8 @@ struct renewer_dependencies {
   duration life; // of what it signs
   /// Addresses that no node may have a certificate for.
   std::function<std::set<std::string>()> taken;
+  /// How far a fault has moved this process's clock. TLS goes by the machine's. Null: not at all.
+  std::function<duration()> skew{};
 };
 /// Fails with forbidden for whoever is no node, and as subject_for() says.
 renewer_actor spawn_renewer(const kernel::place& at, renewer_dependencies with);
