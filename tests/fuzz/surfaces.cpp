@@ -5,7 +5,7 @@
 namespace troupe::fuzz {
 
 std::span<const surface> surfaces() {
-  static constexpr std::array<surface, 18> all{{{"json", run_json},
+  static constexpr std::array<surface, 19> all{{{"json", run_json},
                                                 {"yaml", run_yaml},
                                                 {"protobuf", run_protobuf},
                                                 {"patches", run_patches},
@@ -16,6 +16,7 @@ std::span<const surface> surfaces() {
                                                 {"scenarios", run_scenarios},
                                                 {"selectors", run_selectors},
                                                 {"http", run_http},
+                                                {"config_maps", run_config_maps},
                                                 {"dns", run_dns},
                                                 {"reviews", run_reviews},
                                                 {"tokens", run_tokens},

@@ -38,6 +38,7 @@ void run_cel_programs(std::string_view bytes);
 void run_scenarios(std::string_view bytes);
 void run_selectors(std::string_view bytes);
 void run_http(std::string_view bytes);
+void run_config_maps(std::string_view bytes);
 void run_dns(std::string_view bytes);
 void run_reviews(std::string_view bytes);
 void run_tokens(std::string_view bytes);
