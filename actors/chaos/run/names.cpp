@@ -26,8 +26,13 @@ std::string wrong_label(std::string_view name) {
 }
 
 std::string wrong_workload(std::string& name) {
-  static constexpr std::array<std::pair<std::string_view, std::string_view>, 3> kinds{
-    {{"deployment", "deploy"}, {"statefulset", "sts"}, {"daemonset", "ds"}}};
+  static constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kinds{
+    {{"deployment", "deploy"},
+     {"statefulset", "sts"},
+     {"daemonset", "ds"},
+     {"replicaset", "rs"},
+     {"pod", "po"},
+     {"service", "svc"}}};
   const auto slash = name.find('/');
   auto kind = name.substr(0, std::min(slash, name.find('.'))); // without its group
   for (auto& c : kind)
@@ -38,7 +43,9 @@ std::string wrong_workload(std::string& name) {
       name.replace(0, slash, usual);
       return {};
     }
-  return shown(name) + " is no workload; write deployment/NAME, statefulset/NAME or daemonset/NAME";
+  return shown(name)
+         + " is no workload; write deployment/NAME, or likewise a statefulset, daemonset, "
+           "replicaset, pod or service";
 }
 
 std::string wrong_url(std::string_view url) {

@@ -23,18 +23,19 @@ const json& list_at(const json& tree, const char* path) {
   return tree.contains(place) && tree.at(place).is_array() ? tree.at(place) : none;
 }
 
-/// KIND/NAME; empty: it has no owner that users name.
-std::string workload_of(const json& pod) {
+/// `workload` is KIND/NAME.
+bool belongs(const json& pod, const std::string& workload) {
   const auto hash = "-" + text_at(pod, "/metadata/labels/pod-template-hash");
-  for (const auto& owner : list_at(pod, "/metadata/ownerReferences")) {
+  auto is_it = [&](const json& owner) {
     const auto kind = text_at(owner, "/kind");
     const auto name = text_at(owner, "/name");
-    if (kind == "ReplicaSet" && name.ends_with(hash))
-      return "deployment/" + name.substr(0, name.size() - hash.size());
-    if (kind == "StatefulSet" || kind == "DaemonSet")
-      return (kind == "DaemonSet" ? "daemonset/" : "statefulset/") + name;
-  }
-  return {};
+    if (kind == "ReplicaSet")
+      return workload == "replicaset/" + name || workload + hash == "deployment/" + name;
+    return (kind == "StatefulSet" && workload == "statefulset/" + name)
+           || (kind == "DaemonSet" && workload == "daemonset/" + name);
+  };
+  return workload == "pod/" + text_at(pod, "/metadata/name")
+         || std::ranges::any_of(list_at(pod, "/metadata/ownerReferences"), is_it);
 }
 
 /// The named container runs, or without a name the first, and its node can kill it.
@@ -61,7 +62,8 @@ result<victims> choose_pod(const picture& now, const fault_rule& rule, const pla
     f.pod = text_at(pod, "/metadata/name");
     if (text_at(pod, "/status/phase") != "Running"
         || !text_at(pod, "/metadata/deletionTimestamp").empty()
-        || (!workloads.empty() && std::ranges::count(workloads, workload_of(pod)) == 0)
+        || (!workloads.empty()
+            && std::ranges::none_of(workloads, [&](const auto& one) { return belongs(pod, one); }))
         || (f.kind == fault_kind::kill_container && !can_be_killed(pod, f, now)))
       continue;
     if (out.faults.empty()

@@ -110,6 +110,8 @@ void read_victim(const field& entry, const kind_facts& kind, fault_rule& into) {
     into.pods = f->text();
     if (const auto why = wrong_workload(into.pods); !why.empty())
       f->refuse(why);
+    if (into.pods.starts_with("service/"))
+      f->refuse("a Service owns no pods; name their workload, as deployment/NAME");
   }
   if (const auto f = entry["container"])
     into.like.container = f->text();

@@ -34,14 +34,15 @@ result<expectations> expectations_of(const short_form& wishes) {
   return out;
 }
 
-result<void> check_kills(const short_form& wishes) {
+result<void> check_kills(const short_form& wishes, const std::vector<std::string>& ready) {
+  auto is_service = [](const std::string& name) { return name.starts_with("service/"); };
   static constexpr std::array<std::string_view, 5> known{"actors", "masters", "nodes", "pods",
                                                          "containers"};
   const std::string fix = "; choose among actors, masters, nodes, pods and containers";
   for (const auto& word : wishes.kill) {
     if (std::ranges::find(known, word) == known.end())
       return accept("--kill", "`" + printable_line(word) + "` cannot be killed" + fix);
-    if ((word == "pods" || word == "containers") && wishes.expect.empty())
+    if ((word == "pods" || word == "containers") && std::ranges::all_of(ready, is_service))
       return accept("--kill", "whose " + word + "? Name them, as with --expect deployment/web");
   }
   return accept("--kill", wishes.kill.empty() ? "nothing is named" + fix : "");
@@ -50,9 +51,9 @@ result<void> check_kills(const short_form& wishes) {
 } // namespace
 
 result<scenario> scenario_of(const short_form& wishes) {
-  CHECK_RETURN(check_kills(wishes));
   scenario out{.name = "kill", .lasts = 60s, .workload = {.clients = 2, .pace = 50ms}};
   OR_RETURN(out.expect, expectations_of(wishes));
+  CHECK_RETURN(check_kills(wishes, out.expect.ready));
   auto kills = [&](const std::string& word) {
     if (std::ranges::count(wishes.kill, word) == 0)
       return false;

@@ -172,6 +172,7 @@ TEST_CASE("chaos victims: pods of the named workload that run") {
   };
   using names = std::set<std::string>;
   CHECK(found("do: delete-pod", {"deployment/web"}) == names{"a", "b"});
+  CHECK(found("do: delete-pod", {"replicaset/web-2-abc", "pod/b"}) == names{"b", "other"});
   CHECK(found("do: delete-pod", {}) == names{"a", "b", "other"});
   CHECK(found("do: kill-container", {"deployment/web"}) == names{"a"});
   CHECK(found("do: kill-container, container: side", {}).empty());

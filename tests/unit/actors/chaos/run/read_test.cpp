@@ -202,7 +202,7 @@ TEST_CASE("chaos read: the short form gives an application time to recover") {
   for (const auto& [wishes, option] : std::vector<std::pair<short_form, std::string>>{
          {{}, "--kill"},
          {{.kill = {"disks"}}, "--kill"},
-         {{.kill = {"pods"}}, "--expect deployment/web"},
+         {{.kill = {"pods"}, .expect = {"svc/web"}}, "--expect deployment/web"},
          {{.kill = {"actors"}, .probes = {"ftp://a"}}, "--probe"},
          {{.kill = {"actors"}, .expect = {"deployment/../a"}}, "--expect"},
          {{.kill = {"actors"}, .ns = "a/b"}, "--namespace"}})
