@@ -3,8 +3,10 @@ import { deepEqual, equal, ok, throws } from "node:assert/strict";
 import { test } from "node:test";
 import { type Actor, shownRows, treeOf } from "../src/core/actors";
 import { chainTo, following, spentIn } from "../src/core/chain";
+import { joined, messagesOf, Pulses, readPiece, readRun, type Stored, type Summary } from "../src/core/chaos";
 import { difference } from "../src/core/difference";
 import { quantity, span } from "../src/core/format";
+import { columnsOf, heapsOf, rangeOf, roundStep, stopwatch, ticksIn, within } from "../src/core/lanes";
 import { Ledger } from "../src/core/ledger";
 import { type Message, readFound, writesIn } from "../src/core/message";
 import { requested, type Thing } from "../src/core/object";
@@ -186,4 +188,75 @@ test("a tree sums up, and shows what is wanted inside closed branches", () => {
     rows.map((row) => `${row.name} ${row.waiting}`),
     ["m 8", "m/a 4", "m/a/b 2", "m/a/b/c 2"],
   );
+});
+
+const began = "2026-01-01T00:00:00.000Z";
+const head = (summary: object, annotations = {}): Stored => ({
+  metadata: { name: "run-a", uid: "", resourceVersion: "", creationTimestamp: "", annotations },
+  data: { summary: JSON.stringify({ id: "a", began, verdict: "running", invariants: [], ...summary }) },
+});
+
+test("a run is abandoned when its beat stands still, whatever its clock says", () => {
+  const now = Date.parse(began) + 3600e3;
+  for (const skew of [-600e3, 0, 600e3]) {
+    const pulses = new Pulses();
+    const state = (beat: number, at: number) => readRun(head({ beat: now + skew + beat }), pulses, now + at)?.state;
+    equal(state(0, 0), skew < 0 ? "abandoned" : "running");
+    equal(state(1000, 1000), "running");
+    equal(state(1000, 30_000), "running");
+    equal(state(1000, 32_000), "abandoned");
+    equal(state(33_000, 33_000), "running");
+  }
+  equal(readRun(head({ beat: 0, verdict: "held", took: 5 }), new Pulses(), now)?.state, "held");
+  equal(readRun(head({ beat: now }, { "troupe.io/stop": "true" }), new Pulses(), now)?.state, "stopping");
+  for (const summary of ["", "null", "7", "{", '{"id": "a"}'])
+    equal(readRun({ ...head({}), data: { summary } }, new Pulses(), now), undefined);
+});
+
+test("pieces join by time, also when one is lost", () => {
+  const piece = (at: number, from: number) =>
+    JSON.stringify({ events: [{ at }], requests: [{ name: "writes", from, good: [5, 6], failed: [0, 1] }] });
+  const { marks, series } = joined([piece(9, 0), undefined, piece(2, 4)].map(readPiece));
+  deepEqual(marks, [{ at: 2 }, { at: 9 }]);
+  deepEqual(
+    series.map((one) => columnsOf(one, [0, 10], 2)),
+    [[0, 4].map((at) => ({ at, good: 11, failed: 1 }))],
+  );
+});
+
+test("a mark's messages are those of its object, else of its actor, else of its moment", () => {
+  const of = (mark: object) => Object.values(messagesOf({ began } as Summary, { at: 2.5, ...mark }));
+  deepEqual(of({ object: "pod/a/b", actor: "node-1/pods" }), ["object:pod/a/b", "2026-01-01T00:00:03.500Z"]);
+  deepEqual(of({ actor: "master-1/leader/job" }), ["actor:leader/job", "2026-01-01T00:00:03.500Z"]);
+  deepEqual(of({ actor: "master-1" }), ["", "2026-01-01T00:00:02.500Z"]);
+});
+
+test("a run's axis", () => {
+  deepEqual(
+    [-1, 7.3, 59.99, 3723.4].map((s) => stopwatch(s, true)),
+    ["0:00.0", "0:07.3", "0:59.9", "1:02:03.4"],
+  );
+  deepEqual(rangeOf({}, 600), [0, 600]);
+  deepEqual(rangeOf({ at: "100" }, 600), [75, 105]);
+  deepEqual(rangeOf({ at: "10" }, 40), [0, 40]);
+  deepEqual(rangeOf({ from: "590", to: "610" }, 600), [580, 600]);
+  for (const to of ["x", "Infinity", "-5"]) deepEqual(rangeOf({ from: "0", to }, 600), [0, 600]);
+});
+
+test("heaps hold each mark in sight once, and are no more than there is room for", () => {
+  const draw = seeded(11);
+  for (let round = 0; round < 200; round++) {
+    const marks = Array.from({ length: draw(2000) }, () => ({ lane: "", text: "", at: draw(3600), lasts: draw(9) }));
+    marks.sort((a, b) => a.at - b.at);
+    const start = draw(4000) - 200;
+    const [from, to] = within([start, start + draw(4000)], 3600);
+    ok(from >= 0 && from < to && to <= 3600);
+    const heaps = heapsOf(marks, [from, to], (to - from) / 100);
+    ok(heaps.length <= 101 && heaps.every((h) => from <= h.at && h.at <= h.end && h.end <= to));
+    deepEqual(
+      heaps.flatMap((h) => h.marks),
+      marks.filter((m) => m.at <= to && m.at + m.lasts >= from),
+    );
+    ok(ticksIn([from, to], roundStep((to - from) / 10)).length <= 11);
+  }
 });

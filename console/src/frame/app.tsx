@@ -4,6 +4,8 @@ import { Actors } from "../actors/actors";
 import { connected, type Failure, token } from "../api/http";
 import { discover, kindCalled, kinds } from "../api/kinds";
 import { redeemCode, whoAmI } from "../api/session";
+import { Chaos } from "../chaos/chaos";
+import { RunPage } from "../chaos/run";
 import { Cluster } from "../cluster/cluster";
 import { ChainPage } from "../messages/chain";
 import { Messages } from "../messages/search";
@@ -28,6 +30,7 @@ function View({ steps: [view, id, ...rest] }: { steps: string[] }) {
   if (!view) return <Cluster />;
   if (view === "messages") return id === "chain" ? <ChainPage /> : <Messages />;
   if (view === "actors") return <Actors />;
+  if (view === "chaos") return id ? <RunPage id={id} /> : <Chaos />;
   if (view !== "objects") return <Heading title="No such page" says={<a href="/console/">Go to the cluster</a>} />;
   if (!id) return <AllKinds />;
   const kind = kindCalled(id);

@@ -18,6 +18,7 @@ const views: Hit[] = [
   { text: "Cluster", sort: "view", address: "/console/" },
   { text: "Messages", sort: "view", address: "/console/messages" },
   { text: "Actors", sort: "view", address: "/console/actors" },
+  { text: "Chaos", sort: "view", address: "/console/chaos" },
 ];
 
 /** None where the user may not list them. */

@@ -50,6 +50,7 @@ export function Navigation() {
       {view("", "Cluster")}
       {view("messages", "Messages")}
       {view("actors", "Actors")}
+      {view("chaos", "Chaos")}
       {view("objects", "All kinds")}
       {Object.entries(groups).map(([title, ids]) => (
         <Fragment key={title}>
