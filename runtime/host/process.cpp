@@ -20,7 +20,8 @@ namespace troupe::runtime {
 namespace {
 
 /// Between fork and exec: only system calls.
-[[noreturn]] void become(char* const* words, int output, pid_t parent) {
+[[noreturn]] void become(char* const* words, int output, const std::vector<int>& handed,
+                         pid_t parent) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent)
     _exit(127);
@@ -32,15 +33,18 @@ namespace {
   sigprocmask(SIG_SETMASK, &none, nullptr);
   for (int number : {SIGPIPE, SIGINT, SIGTERM, SIGHUP, SIGCHLD})
     ::signal(number, SIG_DFL);
-  dup2(open("/dev/null", O_RDONLY | O_CLOEXEC), 0);
+  dup2(handed.empty() ? open("/dev/null", O_RDONLY | O_CLOEXEC) : handed.front(), 0);
   dup2(output, 1);
   dup2(output, 2);
   syscall(SYS_close_range, 3U, ~0U, CLOSE_RANGE_CLOEXEC);
+  for (std::size_t i = 1; i < handed.size(); ++i)
+    fcntl(handed[i], F_SETFD, 0);
   execvp(words[0], words);
   _exit(127);
 }
 
-result<pid_t> fork_exec(const std::vector<std::string>& command, int output) {
+result<pid_t> fork_exec(const std::vector<std::string>& command, int output,
+                        const std::vector<int>& handed) {
   std::vector<char*> words;
   for (const auto& word : command)
     words.push_back(const_cast<char*>(word.c_str()));
@@ -50,7 +54,7 @@ result<pid_t> fork_exec(const std::vector<std::string>& command, int output) {
   if (pid < 0)
     return system_failure("start " + command.front(), errno);
   if (pid == 0)
-    become(words.data(), output, parent);
+    become(words.data(), output, handed, parent);
   return pid;
 }
 
@@ -60,14 +64,15 @@ int timeout_of(duration limit) {
 
 } // namespace
 
-result<process> process::start(const std::vector<std::string>& command, const std::string& log) {
+result<process> process::start(const std::vector<std::string>& command, const std::string& log,
+                               const std::vector<int>& handed) {
   descriptor output(log.empty()
                       ? open("/dev/null", O_WRONLY | O_CLOEXEC)
                       : open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0640));
   if (output.get() < 0)
     return system_failure("open " + log, errno);
   process out;
-  OR_RETURN(out.pid_, fork_exec(command, output.get()));
+  OR_RETURN(out.pid_, fork_exec(command, output.get(), handed));
   out.pidfd_ = static_cast<int>(syscall(SYS_pidfd_open, out.pid_, 0));
   if (out.pidfd_ < 0)
     return system_failure("watch " + command.front(), errno); // its destructor ends the child

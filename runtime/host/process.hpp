@@ -15,8 +15,10 @@ namespace troupe::runtime {
 class process {
 public:
   /// Starts `command` (its first word is looked up in PATH); output is appended to `log`, or
-  /// dropped when empty. It gets KILL when the calling thread ends.
-  static result<process> start(const std::vector<std::string>& command, const std::string& log);
+  /// dropped when empty. It gets KILL when the calling thread ends. Of the descriptors `handed`,
+  /// the first becomes its standard input, and the others keep their numbers.
+  static result<process> start(const std::vector<std::string>& command, const std::string& log,
+                               const std::vector<int>& handed = {});
 
   process(process&& other) noexcept { swap(other); }
   process& operator=(process&& other) noexcept {
