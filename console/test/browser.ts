@@ -1,4 +1,5 @@
 // Headless Chromium before the cluster that the environment names (tests/e2e/console_stage.py).
+import { deepEqual } from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { setTimeout as rest } from "node:timers/promises";
 import { chromium, type Locator, type Page } from "playwright-core";
@@ -50,3 +51,20 @@ export const press = (within: Page | Locator, name: string): Promise<void> =>
   within.getByRole("button", { name, exact: true }).first().click();
 export const follow = (within: Page | Locator, name: string | RegExp): Promise<void> =>
   within.getByRole("link", { name }).first().click();
+
+/** Runs the steps whose names match `only`. After one that fails the others still run. */
+export const stepsOn = (page: Page, only = "") => async (name: string, walk: () => Promise<void>) => {
+  if (!new RegExp(only).test(name)) return;
+  const began = Date.now();
+  try {
+    await walk();
+    deepEqual(complaints, []);
+    console.log(`ok    ${name} (${((Date.now() - began) / 1000).toFixed(1)} s)`);
+  } catch (error) {
+    console.log(
+      `FAIL  ${name}: ${(error as Error).stack}\n${page.url()}: ${(await page.locator("body").innerText()).replace(/\s+/g, " ").slice(0, 1500)}`,
+    );
+    process.exitCode = 1;
+  }
+  complaints.length = 0;
+};

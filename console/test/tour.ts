@@ -2,13 +2,14 @@
 import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { browser, complaints, follow, kubectl, newPage, origin, press, sees, troupe, until } from "./browser";
+import { browser, follow, kubectl, newPage, origin, press, sees, stepsOn, troupe, until } from "./browser";
 import { lookAt } from "./look";
 
 const { pictures, only = "" } = parseArgs({
   options: { pictures: { type: "string" }, only: { type: "string" } },
 }).values;
 const page = await newPage();
+const step = stepsOn(page, only);
 const view = page.getByRole("main");
 const dialog = page.getByRole("dialog");
 const panel = (name: string) => page.getByRole("region", { name });
@@ -23,22 +24,6 @@ const web = "objects/deployments.apps/default/web";
 async function confirm(verb: string) {
   await press(dialog, verb);
   await dialog.waitFor({ state: "detached" });
-}
-
-async function step(name: string, walk: () => Promise<void>) {
-  if (!new RegExp(only).test(name)) return;
-  const began = Date.now();
-  try {
-    await walk();
-    deepEqual(complaints, []);
-    console.log(`ok    ${name} (${((Date.now() - began) / 1000).toFixed(1)} s)`);
-  } catch (error) {
-    console.log(
-      `FAIL  ${name}: ${(error as Error).stack}\n${page.url()}: ${(await page.locator("body").innerText()).replace(/\s+/g, " ").slice(0, 1500)}`,
-    );
-    process.exitCode = 1;
-  }
-  complaints.length = 0;
 }
 
 const address = troupe("console");

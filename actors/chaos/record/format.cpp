@@ -108,6 +108,8 @@ json head_of(const outcome& o, const cursor& from, instant now) {
                   {"requests", requests_between(o, from, from.seconds + 2 * seconds_a_part)}};
   auto summary = with_short_texts(summary_json(o), longest_sentence);
   summary["seed"] = std::to_string(o.seed); // a browser's numbers have 53 bits
+  if (!o.ended) // readers stop at a verdict, which comes before the cleaning up
+    summary["verdict"] = "running";
   summary["beat"] = now.time_since_epoch() / 1ms;
   summary["parts"] = from.parts;
   summary["leftOut"] = after.left_out;
