@@ -36,6 +36,7 @@ void run_batch(std::string_view bytes);
 void run_cel_syntax(std::string_view bytes);
 void run_cel_programs(std::string_view bytes);
 void run_scenarios(std::string_view bytes);
+void run_wishes(std::string_view bytes);
 void run_selectors(std::string_view bytes);
 void run_http(std::string_view bytes);
 void run_config_maps(std::string_view bytes);
