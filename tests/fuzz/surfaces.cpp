@@ -14,6 +14,7 @@ std::span<const surface> surfaces() {
                                                 {"cel_syntax", run_cel_syntax},
                                                 {"cel_programs", run_cel_programs},
                                                 {"scenarios", run_scenarios},
+                                                {"wishes", run_wishes},
                                                 {"selectors", run_selectors},
                                                 {"http", run_http},
                                                 {"config_maps", run_config_maps},
