@@ -1,4 +1,5 @@
 // What a master serves beside Kubernetes' API.
+#include "actors/chaos/record/host.hpp"
 #include "actors/debug/order.hpp"
 #include "actors/main/master/master_process.hpp"
 #include "actors/main/master/why_page.hpp"
@@ -59,8 +60,18 @@ std::vector<front::page_entry> master::pages() {
   out.push_back(why_page(trace_everywhere()));
   out.push_back(backup_page(backups_.handle()));
   out.push_back(chaos::agent_page(host_.process(), chaos_agent_));
+  auto followers = [me = with_.name, note = leadership_, masters = masters_] {
+    std::vector<std::string> hosts;
+    const auto known = masters->get();
+    for (const auto& m : known.all)
+      if (note->get().here && m.name != me && std::ranges::count(known.voters, m.name) > 0)
+        hosts.push_back(host_of(m.address));
+    return hosts;
+  };
+  const auto runs = chaos::host_pages({with_.name, with_.bind_address, with_.api_port,
+                                       secrets_.shared.ca, ca_of(secrets_), followers});
   for (const auto& more : {console::pages(usher_.handle()), members_pages(members_.handle()),
-                           chaos::gateway_pages(chaos_gateway_)})
+                           chaos::gateway_pages(chaos_gateway_), runs})
     out.insert(out.end(), more.begin(), more.end());
   return out;
 }
