@@ -27,6 +27,8 @@ PAGES = [
     ("GET", "/troupe/chaos/processes", BY_PATH, False, 200),
     ("POST", "/troupe/chaos/strike", POWERFUL, True, 400),
     ("POST", "/troupe/chaos/heal", POWERFUL, True, 200),
+    ("POST", "/troupe/chaos/runs", POWERFUL, True, 400),
+    ("GET", "/troupe/chaos/scenarios", BY_PATH, False, 200),
     ("POST", "/troupe/chaos/agent", ANYBODY, False, 403),  # a master's certificate
     ("GET", "/troupe/console/code", BY_PATH, True, 405),
     ("GET", "/troupe/console/session", ANYBODY, True, 405),
