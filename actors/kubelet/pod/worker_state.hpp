@@ -81,7 +81,7 @@ struct state {
   std::string under_way; // being told
   std::string to_tell;   // sent once the one under way is answered
   cause_id to_tell_of{}; // the message that found it out
-  std::function<void()> after_told;
+  std::function<void(bool lost)> after_told; // `lost`: it may arrive if it is sent again
   std::set<std::string> noted; // events that are told once: reason and container
 };
 using pointer = kernel::self_ptr<worker_actor, state>;

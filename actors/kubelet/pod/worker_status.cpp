@@ -130,7 +130,8 @@ void told(pointer self, const std::string& text, const result<client::called>& r
     return send(self, parsed(s.to_tell));
   }
   if (s.after_told)
-    std::exchange(s.after_told, nullptr)();
+    std::exchange(s.after_told, nullptr)(
+      why && (http_code(why->reason) >= 500 || why->reason == reason::too_many_requests));
 }
 
 /// As a strategic merge patch: conditions are merged by their type, so those of others are left out

@@ -206,8 +206,10 @@ void forget_object(pointer self, step_done then) {
 }
 
 void carry_out(pointer self, const finish_deletion&, step_done then) {
-  if (self->state.telling) // its last status comes first
-    self->state.after_told = [self, then = std::move(then)] { forget_object(self, then); };
+  if (self->state.telling) // its last status comes first: watchers must see that it has ended
+    self->state.after_told = [self, then = std::move(then)](bool lost) {
+      lost ? then(step_end::pause) : forget_object(self, then);
+    };
   else
     forget_object(self, std::move(then));
 }

@@ -123,6 +123,24 @@ TEST_CASE("kubelet: deletion ends the containers with grace, then the object, th
   CHECK(n.inventory() == runtime::inventory{});
 }
 
+TEST_CASE("kubelet: a deleted pod goes only after its status has said that it ended") {
+  node n;
+  n.create("p", plain);
+  REQUIRE(n.until([&] { return n.phase("p") == "Running"; }));
+  std::string last_phase;
+  n.api->before = [&](const api::request& asked) {
+    if (asked.verb == api::verb::remove)
+      last_phase = n.phase("p");
+  };
+  n.api->takes_status = false;
+  n.api->remove_pod("p", 1, n.world.now());
+  n.world.advance(10s);
+  CHECK(n.api->find("pods/default/p") != nullptr);
+  n.api->takes_status = true;
+  REQUIRE(n.until([&] { return n.api->find("pods/default/p") == nullptr; }));
+  CHECK(last_phase == "Failed");
+}
+
 TEST_CASE("kubelet: a shorter grace takes effect at once") {
   node n({.behave = [](const auto&, const auto&) { return fake::behaviour{.on_term = 1h}; }});
   n.create("p", plain);

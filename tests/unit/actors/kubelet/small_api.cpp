@@ -106,6 +106,8 @@ void small_api::remove_pod(const std::string& name, std::int64_t grace, instant 
 
 api::response small_api::serve(const api::request& asked, instant now) {
   before(asked);
+  if (!takes_status && asked.resource == "pods" && asked.subresource == "status")
+    return refused(503, "ServiceUnavailable");
   ++requests[std::string(verb_name(asked.verb)) + " " + asked.resource
              + (asked.subresource.empty() ? "" : "/" + asked.subresource)];
   auto key = asked.resource + "/" + asked.ns + "/" + asked.name;

@@ -25,6 +25,7 @@ struct small_api {
   std::function<void()> on_change = [] {};
   std::function<void(const api::request&)> before = [](const auto&) {}; // each is served
   bool gives_tokens = true; // else serviceaccounts/token is 500
+  bool takes_status = true; // else pods/status is 503
 
   /// What a client does; tells the subscribers.
   void put(const std::string& resource, json object);
