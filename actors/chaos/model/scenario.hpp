@@ -50,11 +50,13 @@ struct fault_rule {
 
 /// Requests to the user's application, and how many may fail.
 struct probe {
-  std::string url;              // http:// or https://; or service/NAME, by its node port
-  duration every = 50ms;        // open loop: the next does not wait for the answer
-  duration deadline = 1s;       // a later answer, or a code of 400 or more, is a failure
+  std::string url;       // http:// or https://; or service/NAME[:PORT][/PATH], by its node port
+  duration every = 50ms; // open loop: the next does not wait for the answer
+  /// A later answer, or a code of 400 or more, is a failure. A connection that was led to a node
+  /// without power is answered after its next SYN, 1 s or 3 s later (docs/adr/0026).
+  duration deadline = 5s;
   double budget = 0.02;         // the share that may fail, 0 to 1
-  duration longest_outage = 1s; // without one success
+  duration longest_outage = 2s; // without one success
   bool operator==(const probe&) const = default;
 };
 
