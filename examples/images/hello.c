@@ -1,6 +1,7 @@
 // A small web server for demonstrations: answers every GET with its host name, which is its pod's.
 // On TERM it reports unready at once, keeps serving for HELLO_DRAIN_MS (default 1000) so that
 // whoever still sends to it is served, finishes what is in flight, and ends with 0.
+// It listens only after HELLO_START_MS (default 0), like a program that has much to load.
 //
 //   /         "NAME\n"          /healthz  200 until TERM, then 503
 //   /env      the environment   /slow     answers after 500 ms
@@ -129,6 +130,9 @@ int main(int argc, char **argv) {
   struct sigaction action = {.sa_handler = on_term};
   sigaction(SIGTERM, &action, 0);
   sigaction(SIGINT, &action, 0);
+  const char *start_text = getenv("HELLO_START_MS");
+  if (start_text)
+    poll(0, 0, atoi(start_text));
 
   int listener = socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
   int one = 1, zero = 0;
