@@ -150,7 +150,7 @@ void wait_while_down(const std::string& data_dir) {
   while (since_boot() < until && is_there())
     poll(nullptr, 0, 20);
   unlink(file.c_str());
-  log_line("ends: " + what);
+  log_line("ends: " + (what.empty() ? "a fault whose note cannot be read" : what));
 }
 
 } // namespace troupe::chaos

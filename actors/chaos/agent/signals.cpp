@@ -66,9 +66,9 @@ result<void> freeze_self(duration span) {
   struct sigaction heard {};
   heard.sa_handler = [](int) {};
   heard.sa_flags = SA_RESTART;
-  sigaction(SIGCONT, &heard, nullptr);
   sigevent thaw{};
-  thaw.sigev_notify = SIGEV_SIGNAL;
+  thaw.sigev_notify = SIGEV_THREAD_ID; // no other thread's call is interrupted
+  thaw._sigev_un._tid = gettid();
   thaw.sigev_signo = SIGCONT;
   timer_t timer{};
   if (timer_create(CLOCK_MONOTONIC, &thaw, &timer) != 0)
@@ -76,9 +76,12 @@ result<void> freeze_self(duration span) {
   itimerspec when{.it_interval = timespec_of(100ms),
                   .it_value = timespec_of(std::max<duration>(span, 1ms))};
   result<void> out;
+  struct sigaction before {};
+  sigaction(SIGCONT, &heard, &before);
   if (timer_settime(timer, 0, &when, nullptr) != 0 || raise(SIGSTOP) != 0)
     out = system_failure("set the timer that ends a freeze", errno);
   timer_delete(timer);
+  sigaction(SIGCONT, &before, nullptr);
   return out;
 }
 
