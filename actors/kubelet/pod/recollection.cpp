@@ -46,7 +46,12 @@ recollection recollect(std::string_view status, instant now) {
     for (const auto& one : (*tree)[list])
       if (auto run = run_in(one.value("state", nlohmann::json::object()), now)) {
         auto id = one.value("containerID", ""); // RUNTIME://ID
-        out.runs[id.substr(id.rfind('/') + 1)] = std::move(*run);
+        id.erase(0, id.rfind('/') + 1);
+        out.runs[id] = std::move(*run);
+        if (one.value("started", nlohmann::json()) == true)
+          out.started.push_back(id);
+        if (one.value("ready", nlohmann::json()) == true && one.at("state").contains("running"))
+          out.ready.push_back(id);
       }
   return out;
 }

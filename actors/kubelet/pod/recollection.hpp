@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace troupe::kubelet {
 
@@ -21,6 +22,9 @@ struct told_run {
 struct recollection {
   std::optional<waiting> disruption;    // the node has begun to end the pod for its own sake
   std::map<std::string, told_run> runs; // by container id
+  /// Ids of running containers that had passed their startup probe, and that were ready.
+  std::vector<std::string> started{};
+  std::vector<std::string> ready{};
 };
 
 /// `status`: a PodStatus as JSON; of anything else nothing is recollected.

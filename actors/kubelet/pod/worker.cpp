@@ -273,12 +273,17 @@ void take_start_time(pointer self, const api::object& of) {
   s.terminal = phase == "Succeeded" || phase == "Failed";
 }
 
-/// An eviction or a shutdown that was told is brought to its end, also after a boot.
+/// An eviction or a shutdown that was told is brought to its end, also after a boot. What probes
+/// had found holds until they find otherwise.
 void take_recollection(pointer self, const api::object& of) {
   auto& s = self->state;
   if (s.untouched)
     return;
   s.recollected = recollect(api::peek_raw(*of.body, {"status"}).value_or(""), self->now());
+  for (const auto& id : s.recollected.started)
+    s.known.started[id] = true;
+  for (const auto& id : s.recollected.ready)
+    s.known.ready[id] = true;
   if (s.recollected.disruption && !s.terminal && !s.known.ended) {
     s.known.ended = s.recollected.disruption;
     s.known.disrupted = true;

@@ -134,6 +134,30 @@ TEST_CASE("kubelet: who drains is probed for readiness, and for nothing else") {
   CHECK(n.api->find("pods/default/p") == nullptr);
 }
 
+TEST_CASE("kubelet: a new worker keeps what probes had found, and goes on probing") {
+  auto passing = std::make_shared<std::set<std::string>>(std::set<std::string>{"up", "ready"});
+  node n({.exec = [passing](const auto&, const std::vector<std::string>& command) {
+    return runtime::exec_outcome{passing->contains(command[0]) ? 0 : 1, {}, {}};
+  }});
+  n.create("p", R"("containers":[{"name":"a","image":"x:1",)"
+                R"("startupProbe":{"exec":{"command":["up"]},"periodSeconds":1},)"
+                R"("readinessProbe":{"exec":{"command":["ready"]},"periodSeconds":1,)"
+                R"("successThreshold":3}}])");
+  auto unready = [&] { return n.condition("p", "Ready") != "True"; };
+  REQUIRE(n.until([&] { return !unready(); }));
+  passing->erase("up"); // as a server does whose page for the start is gone afterwards
+  for (const auto* path : {"kubelet/work/pods", "kubelet/work/manager"}) {
+    CAPTURE(path);
+    REQUIRE(n.world.process->kill(path));
+    CHECK_FALSE(n.until(unready, 30s));
+    CHECK(n.container("p")["restartCount"] == 0);
+  }
+  passing->clear();
+  REQUIRE(n.until(unready, 5s));
+  REQUIRE(n.world.process->kill("kubelet/work/manager"));
+  CHECK_FALSE(n.until([&] { return !unready(); }, 30s));
+}
+
 TEST_CASE("kubelet: a probe that cannot be tried says nothing") {
   node n;
   n.create("p", R"("containers":[{"name":"a","image":"x:1",)"
