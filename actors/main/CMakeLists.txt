@@ -38,6 +38,9 @@ troupe_module(actors_main
        runtime_host runtime_containerd runtime_cri runtime_devices runtime_fake runtime_image runtime_preflight_survey actors_debug actors_chaos_gateway actors_kubelet_statics actors_kubelet_relief
   LINKS nlohmann_json::nlohmann_json CLI11::CLI11)
 
+troupe_module(chaos_command SOURCES chaos/target.cpp chaos/wishes.cpp chaos/run.cpp chaos/by_hand.cpp
+  USES actors_main chaos_remote chaos_run chaos_observers chaos_report chaos_record)
+
 add_executable(troupe program.cpp)
-target_link_libraries(troupe PRIVATE actors_main)
+target_link_libraries(troupe PRIVATE actors_main chaos_command)
 set_target_properties(troupe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})

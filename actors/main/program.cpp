@@ -16,12 +16,13 @@
 #include <sys/stat.h>
 
 namespace troupe::program {
-namespace {
 
 std::string default_data_dir() {
   const char* home = std::getenv("HOME");
   return std::string{home ? home : "/root"} + "/.troupe";
 }
+
+namespace {
 
 /// Adds every row of the table; `chosen` becomes the command whose name is given.
 void add_subcommands(CLI::App& app, command& chosen) {

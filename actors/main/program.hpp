@@ -15,8 +15,14 @@ command up_command(options&), down_command(options&), image_command(options&), m
   member_add_command(options&), snapshot_save_command(options&), snapshot_restore_command(options&),
   top_command(options&), debug_command(options&), record_command(options&), replay_command(options&),
   status_command(options&), kill_command(options&), trace_command(options&), bench_command(options&),
-  why_command(options&), balancer_command(options&), enter_command(options&);
+  why_command(options&), balancer_command(options&), enter_command(options&),
+  chaos_list_command(options&), chaos_show_command(options&), chaos_run_command(options&),
+  chaos_status_command(options&), chaos_strike_command(options&), chaos_cut_command(options&),
+  chaos_freeze_command(options&), chaos_heal_command(options&);
 // clang-format on
+
+/// ~/.troupe
+std::string default_data_dir();
 
 struct subcommand {
   const char* name;          // "token create" is `create` of the group `token`
@@ -58,6 +64,16 @@ inline constexpr subcommand subcommands[] = {
   {"status", status_command, "masters, leader, nodes, actors"},
   {"kill", kill_command,
    "kill an actor (PROCESS/PATH) or a process (power-off of it and all inside)"},
+  {"chaos", nullptr, "break the cluster on purpose, and get a verdict"},
+  {"chaos list", chaos_list_command, "the built-in scenarios and the kinds of fault"},
+  {"chaos show", chaos_show_command, "print a built-in scenario, to begin one of your own"},
+  {"chaos run", chaos_run_command,
+   "do a scenario's faults, or kill things under your application, and check what must hold"},
+  {"chaos status", chaos_status_command, "the processes and the faults in force"},
+  {"chaos cut", chaos_cut_command, "cut a process off from others, for a while"},
+  {"chaos freeze", chaos_freeze_command, "stop a process, for a while"},
+  {"chaos strike", chaos_strike_command, "do any one fault, for a while"},
+  {"chaos heal", chaos_heal_command, "end the faults now"},
   {"top", top_command, "the actors of all processes, live: who is busy, slow or stuck"},
   {"debug", debug_command, "pause and step an actor; drop, delay, duplicate or inject a message"},
   {"record", record_command, "keep an actor's state and whole messages for a while, in a file"},

@@ -30,7 +30,7 @@ result<kubeconfig::access> own_access(const common_options& common, const std::s
                             + " nor in ~/.kube/config; name it with --kubeconfig or KUBECONFIG"};
 }
 
-result<std::shared_ptr<http::client>> client_for(const kubeconfig::access& as) {
+result<std::optional<pki::tls_context>> tls_for(const kubeconfig::access& as) {
   OR_RETURN(auto at, kubeconfig::parse_server(as.server));
   std::optional<pki::tls_context> tls;
   if (at.tls) {
@@ -45,6 +45,12 @@ result<std::shared_ptr<http::client>> client_for(const kubeconfig::access& as) {
                       .check = as.insecure ? pki::peer_check::none : pki::peer_check::required,
                       .alpn = {"http/1.1"}}));
   }
+  return tls;
+}
+
+result<std::shared_ptr<http::client>> client_for(const kubeconfig::access& as) {
+  OR_RETURN(auto at, kubeconfig::parse_server(as.server));
+  OR_RETURN(auto tls, tls_for(as));
   return std::make_shared<http::client>(
     http::client_settings{.host = at.host, .port = at.port, .server_name = as.server_name},
     std::move(tls));

@@ -12,6 +12,9 @@ namespace troupe::program {
 result<kubeconfig::access> own_access(const common_options& common, const std::string& file,
                                       const std::string& context);
 
+/// For its server, with its certificate if it has one; none: the server speaks plain HTTP.
+result<std::optional<pki::tls_context>> tls_for(const kubeconfig::access& as);
+
 /// Reaches its server, with its certificate if it has one. The token is the caller's to send.
 result<std::shared_ptr<http::client>> client_for(const kubeconfig::access& as);
 
