@@ -47,7 +47,8 @@ struct shared_feed {
   bool single = false;            // the keys are one
   std::uint64_t subscription = 0; // at the hub; 0: nobody reads any more
   bool pulling = false;           // a question to the hub is under way
-  std::map<std::uint64_t, stream_ptr> readers;
+  /// Not owned: when the worker dies its streams must go, so that their clients hear of it.
+  std::map<std::uint64_t, std::weak_ptr<stream>> readers;
 };
 
 struct api_state {

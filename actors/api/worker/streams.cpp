@@ -208,7 +208,8 @@ bool tell_readers(pointer self, shared_feed& f) {
   bool waiting = false;
   auto least = f.news.end();
   auto now = self->now();
-  for (const auto& [id, st] : f.readers) {
+  for (const auto& [id, reader] : f.readers) {
+    const stream_ptr st{reader};
     if (st->asked.open()) {
       read(*st, now);
       serve(*st, now - st->last_asked >= client::heartbeat / 2);
@@ -231,8 +232,8 @@ void pull_hub(pointer self, const feed_ptr& f) {
     .then([self, f](result<storage::changes> news) {
       f->pulling = false;
       if (!news) {
-        for (const auto& [id, st] : std::map{f->readers})
-          finish(self, st, too_old(news.error().message));
+        for (const auto& [id, reader] : std::map{f->readers})
+          finish(self, stream_ptr{reader}, too_old(news.error().message));
         return;
       }
       for (const auto& c : news->list)

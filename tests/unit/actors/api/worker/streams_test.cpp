@@ -77,3 +77,13 @@ TEST_CASE("api watches: each ends when its own time is over") {
   CHECK(m.actors.now() - began > 29s);
   CHECK(m.actors.now() - began < 32s);
 }
+
+TEST_CASE("api watches: who waits for events hears at once that the worker has died") {
+  lagging_master m;
+  auto quiet = m.open_watch(configmaps + "?watch=true");
+  REQUIRE(quiet);
+  m.actors.world.after(100ms, [&] { REQUIRE(m.actors.process->kill("api")); });
+  auto began = m.actors.now();
+  CHECK_FALSE(m.actors.ask<client::events>(m.api, client::next_events{*quiet}));
+  CHECK(m.actors.now() - began < 1s);
+}
