@@ -40,6 +40,23 @@ duration budget_of(const api::request& r, bool remote) {
   return remote ? std::min<duration>(r.options.timeout, usual) : r.options.timeout;
 }
 
+/// Who waits for a call. A dropped promise says that nothing was done; but a write whose worker
+/// dies may be with the store already, and must not be sent to the next master as if it were new.
+struct caller {
+  caller(kernel::promise<client::called> waits, api::verb verb)
+      : to(std::move(waits))
+      , writes(verb != api::verb::get && verb != api::verb::list && verb != api::verb::document) {}
+  caller(const caller&) = delete;
+  caller& operator=(const caller&) = delete;
+  ~caller() {
+    if (writes && to.open())
+      to.answer(failure{.reason = reason::timeout,
+                        .message = "the API's worker ended while the write was under way"});
+  }
+  kernel::promise<client::called> to;
+  bool writes;
+};
+
 /// The failure that a Status tells.
 failure failure_of(const api::response& r) {
   auto told = nlohmann::json::parse(r.body ? *r.body : std::string{}, nullptr, false);
@@ -66,13 +83,14 @@ worker_actor::behavior_type worker(pointer self, const dependencies& with) {
       stamp(self, what);
       bool remote = kernel::current_peer(*self).has_value();
       auto budget = budget_of(what, remote);
-      run_request(self, what, budget, [to, what, remote](settled s) mutable {
+      auto who = std::make_shared<caller>(to, what.verb);
+      run_request(self, what, budget, [who, what, remote](settled s) {
         if (auto* answer = std::get_if<api::response>(&s)) {
           if (remote && answer->rest) // a link carries values only
             answer->body = api::whole_body(*answer);
-          return to.answer(client::called{std::move(*answer)});
+          return who->to.answer(client::called{std::move(*answer)});
         }
-        to.answer(client::called{api::status_of(
+        who->to.answer(client::called{api::status_of(
           {.reason = reason::bad_request, .message = "a watch was asked for as a call"}, what)});
       });
       return to;

@@ -71,6 +71,19 @@ TEST_CASE("api server: a write without a version goes on until it succeeds") {
   CHECK(stored == support::json{{"mine", "yes"}, {"n", "60"}});
 }
 
+TEST_CASE("api server: a write whose worker dies has an unknown outcome, and is not refused") {
+  lagging_master m;
+  m.state.meanwhile = [&] { REQUIRE(m.actors.process->kill("api")); };
+  auto r = support::api_world::request(api::verb::create, "", "v1", "configmaps", "default", "");
+  r.body = R"({"metadata":{"name":"made"}})";
+  auto began = m.actors.now();
+  auto answer = m.actors.ask<client::called>(m.api, client::call{r});
+  CHECK(m.world.get("", "v1", "configmaps", "default", "made").code == 200);
+  REQUIRE_FALSE(answer);
+  CHECK(answer.error().reason == reason::timeout);
+  CHECK(m.actors.now() - began < 1s);
+}
+
 TEST_CASE("api server: who may delete a collection may delete each of its objects so") {
   lagging_master m;
   m.world.post(
