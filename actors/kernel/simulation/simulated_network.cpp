@@ -112,6 +112,10 @@ void simulated_network::slow(std::string_view from, std::string_view to, duratio
   impl_->slowed[{std::string{from}, std::string{to}}] = extra;
 }
 
+void simulated_network::lose(std::string_view from, std::string_view to, unsigned percent) {
+  impl_->lossy[{std::string{from}, std::string{to}}] = percent;
+}
+
 void simulated_network::reset(std::string_view one, std::string_view other) {
   for (auto& weak : impl_->wires) {
     auto w = weak.lock();

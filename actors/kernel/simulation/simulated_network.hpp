@@ -41,6 +41,8 @@ public:
 
   /// Frames between the two take `extra` longer (clogging); 0s ends it.
   void slow(std::string_view from, std::string_view to, duration extra);
+  /// So many of a hundred frames are lost and sent again, as TCP does; 0 ends it.
+  void lose(std::string_view from, std::string_view to, unsigned percent);
 
   /// Breaks all links between the two: frames under way are lost, each end hears of it.
   void reset(std::string_view one, std::string_view other);

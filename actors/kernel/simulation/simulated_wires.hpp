@@ -60,7 +60,15 @@ struct simulated_network::impl : std::enable_shared_from_this<impl> {
     auto span = static_cast<std::uint64_t>((settings.most_delay - settings.least_delay).count());
     auto extra = slowed.find({from, to});
     return settings.least_delay + duration{random.below(span + 1)}
-           + (extra == slowed.end() ? duration{} : extra->second);
+           + (extra == slowed.end() ? duration{} : extra->second) + resending(from, to);
+  }
+  /// Each loss of one frame doubles the wait; the fifth try gets through.
+  duration resending(const std::string& from, const std::string& to) {
+    auto share = lossy.find({from, to});
+    duration out{};
+    for (int i = 0; i < 4 && share != lossy.end() && random.chance(share->second, 100); ++i)
+      out += 200ms * (1 << i);
+    return out;
   }
   bool is_cut(const std::string& from, const std::string& to) const {
     return cuts.contains({from, to}) || held.contains(to);
@@ -103,6 +111,7 @@ struct simulated_network::impl : std::enable_shared_from_this<impl> {
   std::set<std::pair<std::string, std::string>> cuts;
   std::set<std::string> held; // by paused processes
   std::map<std::pair<std::string, std::string>, duration> slowed;
+  std::map<std::pair<std::string, std::string>, unsigned> lossy; // percent
   std::uint64_t delivered = 0;
   std::uint64_t lost = 0;
 };
