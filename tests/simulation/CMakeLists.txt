@@ -29,15 +29,29 @@ foreach(bug vote_twice_after_restart commit_older_term_by_counting)
 endforeach()
 
 # Masters with all they run, and nodes.
+add_library(tests_whole STATIC whole/master.cpp whole/nodes.cpp whole/node_runtime.cpp)
+troupe_unity(tests_whole "")
+target_link_libraries(tests_whole PUBLIC tests_seeds actors_main_master actors_kubelet runtime_fake)
+
 add_executable(simulation_whole
-  whole/main.cpp whole/scenario.cpp whole/master.cpp whole/nodes.cpp whole/facts.cpp whole/users.cpp
+  whole/main.cpp whole/scenario.cpp whole/facts.cpp whole/users.cpp
   whole/rest.cpp whole/faults.cpp whole/tenants.cpp whole/workload_facts.cpp)
 troupe_unity(simulation_whole "")
-target_link_libraries(simulation_whole PRIVATE tests_seeds actors_main_master actors_kubelet
-  runtime_fake nlohmann_json::nlohmann_json)
+target_link_libraries(simulation_whole PRIVATE tests_whole nlohmann_json::nlohmann_json)
 add_test(NAME simulation_whole COMMAND simulation_whole --seed 1 --twice)
 
-foreach(target tests_cluster tests_seeds simulation simulation_whole)
+# The scenarios of `troupe chaos` on the whole, and bugs for their observers to find.
+add_library(tests_planted STATIC chaos/planted.cpp chaos/relays.cpp)
+troupe_unity(tests_planted "")
+target_link_libraries(tests_planted PUBLIC tests_whole)
+add_executable(simulation_chaos chaos/main.cpp chaos/trial.cpp chaos/api_door.cpp chaos/agents.cpp chaos/bodies.cpp)
+troupe_unity(simulation_chaos "")
+target_link_libraries(simulation_chaos PRIVATE tests_planted actors_chaos_agent chaos_run chaos_observers chaos_report)
+foreach(target tests_planted simulation_chaos) # their time goes by elsewhere
+  target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
+endforeach()
+
+foreach(target tests_cluster tests_seeds tests_whole tests_planted simulation simulation_whole simulation_chaos)
   troupe_precompiled(${target} actors_pch)
 endforeach()
 

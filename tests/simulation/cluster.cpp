@@ -10,6 +10,8 @@ std::string address_of(const std::string& name) { return name + "=" + name + ":1
 
 bool stalling_pool::post(std::function<void()> job) {
   waiting_.push_back(std::move(job));
+  if (slower_ > 0s)
+    stall(slower_);
   pump();
   return true;
 }
@@ -53,7 +55,7 @@ cluster::cluster(const options& o, report& r, std::unique_ptr<master_program> ru
 }
 
 std::size_t cluster::add_down() {
-  members.push_back({.name = "m" + std::to_string(members.size()),
+  members.push_back({.name = with.master_names + std::to_string(members.size()),
                      .disk = std::make_shared<wal::memory_disk>(),
                      .rows = std::make_shared<store::memory_engine>(),
                      .now = nullptr});
@@ -127,14 +129,14 @@ void cluster::start(std::size_t at) {
     .directory = "store", .cluster = "sim", .member = m.name, .number = m.number, .founders = {}};
   bool founds = at < with.masters && m.number == 0;
   for (std::size_t i = 0; founds && i < with.masters; ++i)
-    o.founders.push_back(address_of("m" + std::to_string(i)));
+    o.founders.push_back(address_of(members[i].name));
   o.segment_bytes = with.segment_bytes;
   o.bugs.votes_on_with_a_lost_log = with.bug == bug::vote_on_with_a_lost_log;
   store::replica_options rows;
   rows.bugs.ignore_fence = with.bug == bug::ignore_fence;
   rows.speaks = m.speaks;
   rows.bugs.apply_twice_after_restart = with.bug == bug::apply_twice_after_restart;
-  auto opened = storage::open_store(o, m.disk, m.rows, rows);
+  auto opened = storage::open_store(o, runs_->files(process, m.disk), m.rows, rows);
   bool full = !opened && opened.error().reason == reason::unavailable;
   if (full || (!opened && m.disk->dead())) { // or the power went again
     if (!full)

@@ -28,6 +28,8 @@ public:
       : world_(world), inner_(std::move(inner)), rows_(std::move(rows)) {}
   bool post(std::function<void()> job) override;
   void stall(duration span);
+  /// Each job waits so long before it begins; 0s ends it.
+  void slow(duration by) { slower_ = by; }
 
 private:
   void pump();
@@ -36,6 +38,7 @@ private:
   std::shared_ptr<store::memory_engine> rows_;
   std::deque<std::function<void()>> waiting_;
   instant until_{};
+  duration slower_{};
 };
 
 /// One life of a master.
@@ -90,6 +93,11 @@ public:
   virtual ~master_program() = default;
   virtual kernel::message_types types() const = 0;
   virtual life_ptr begin(const kernel::process_ptr& process) const = 0;
+  /// What the log of this life writes to.
+  virtual std::shared_ptr<wal::file_layer> files(const kernel::process_ptr&,
+                                                 std::shared_ptr<wal::file_layer> disk) const {
+    return disk;
+  }
   /// The tree of its actors. Offers its portals.
   virtual kernel::tree tree(const cluster& of, const life_ptr& l, const member& m,
                             storage::opened_store opened) const = 0;

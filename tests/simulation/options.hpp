@@ -42,6 +42,8 @@ struct options {
 
   std::size_t masters = 3;
   std::size_t nodes = 0;
+  std::string master_names = "m"; // each is followed by a number, from 0
+  std::string node_names = "n";
   duration active{}; // with faults
   std::size_t clients = 0;
   std::size_t watchers = 0;

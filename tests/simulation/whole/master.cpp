@@ -16,10 +16,15 @@ authn::token_authority_ptr make_tokens() {
 
 class whole_master final : public master_program {
 public:
-  explicit whole_master(node_clocks clocks) : clocks_(clocks) {}
+  whole_master(node_clocks clocks, master_rewiring changes)
+      : clocks_(clocks), changes_(std::move(changes)) {}
   kernel::message_types types() const override { return program::link_types(); }
   life_ptr begin(const kernel::process_ptr& process) const override {
     return std::make_shared<whole_life>(process);
+  }
+  std::shared_ptr<wal::file_layer> files(const kernel::process_ptr& process,
+                                         std::shared_ptr<wal::file_layer> disk) const override {
+    return changes_.files ? changes_.files(process, std::move(disk)) : disk;
   }
   kernel::tree tree(const cluster& of, const life_ptr& some, const member& m,
                     storage::opened_store opened) const override;
@@ -27,6 +32,7 @@ public:
 private:
   settings::master settings_of(const cluster& of, const member& m) const;
   node_clocks clocks_;
+  master_rewiring changes_;
   schema::catalog_ptr catalog_ = schema::built_in();
   authn::token_authority_ptr tokens_ = make_tokens();
 };
@@ -35,7 +41,7 @@ settings::master whole_master::settings_of(const cluster& of, const member& m) c
   settings::master out;
   out.name = m.name;
   for (std::size_t i = 0; i < of.with.masters; ++i) {
-    auto name = "m" + std::to_string(i);
+    const auto& name = of.members[i].name;
     out.masters.push_back({name, name + ":1"});
   }
   out.compact_after = of.with.compact_after;
@@ -57,19 +63,22 @@ kernel::tree whole_master::tree(const cluster& of, const life_ptr& some, const m
   tuning.flush_entries = of.with.flush_entries;
   tune(tuning.raft, of.with);
   tuning.raft.seen_by = of.laws.get();
-  auto out = program::master_tree(l->process, *l->links, wires,
-                                  {.settings = settings_of(of, m),
-                                   .store = std::move(opened),
-                                   .writer = l->writer,
-                                   .reader = l->reader,
-                                   .catalog = catalog_,
-                                   .version = "v1.36.0+troupe.0",
-                                   .ca_pem = "the authority of a simulated cluster",
-                                   .leadership = l->leadership,
-                                   .edge = {},
-                                   .scope = {{.name = "probe", .spawn = probe}},
-                                   .tuning = tuning,
-                                   .tokens = tokens_});
+  auto make = [&](const program::master_wires& by) {
+    return program::master_tree(l->process, *l->links, by,
+                                {.settings = settings_of(of, m),
+                                 .store = std::move(opened),
+                                 .writer = l->writer,
+                                 .reader = l->reader,
+                                 .catalog = catalog_,
+                                 .version = "v1.36.0+troupe.0",
+                                 .ca_pem = "the authority of a simulated cluster",
+                                 .leadership = l->leadership,
+                                 .edge = {},
+                                 .scope = {{.name = "probe", .spawn = probe}},
+                                 .tuning = tuning,
+                                 .tokens = tokens_});
+  };
+  auto out = changes_.tree ? changes_.tree(l->process, wires, make) : make(wires);
   program::offer_portals(*l->links, wires);
   out.children.push_back(
     {.name = "courier",
@@ -86,8 +95,8 @@ whole_life::whole_life(const kernel::process_ptr& p) : life(p), wires(p), courie
   hub = wires.hub;
 }
 
-std::unique_ptr<master_program> whole_program(node_clocks clocks) {
-  return std::make_unique<whole_master>(clocks);
+std::unique_ptr<master_program> whole_program(node_clocks clocks, master_rewiring changes) {
+  return std::make_unique<whole_master>(clocks, std::move(changes));
 }
 
 } // namespace troupe::sim

@@ -20,6 +20,17 @@ struct node_clocks {
   duration toleration = 300s;
 };
 
-std::unique_ptr<master_program> whole_program(node_clocks clocks);
+/// Where a test changes each life of a master. Either may be null.
+struct master_rewiring {
+  using files_ptr = std::shared_ptr<wal::file_layer>;
+  using tree_maker = std::function<kernel::tree(const program::master_wires&)>;
+  std::function<files_ptr(const kernel::process_ptr&, files_ptr disk)> files{};
+  /// Calls `make` once, which gives the program's own tree.
+  std::function<kernel::tree(const kernel::process_ptr&, const program::master_wires&,
+                             const tree_maker& make)>
+    tree{};
+};
+
+std::unique_ptr<master_program> whole_program(node_clocks clocks, master_rewiring changes = {});
 
 } // namespace troupe::sim

@@ -24,32 +24,6 @@ runtime::machine_facts machine(const std::string& name) {
           .architecture = "amd64"};
 }
 
-/// Containers start and end at their own pace; addresses are given once in a run.
-fake::options runtime_of(cluster& c, std::size_t node, std::uint64_t life) {
-  auto random = std::make_shared<random_source>(c.world.random()());
-  auto span = [random](std::uint64_t least, std::uint64_t most) {
-    return std::chrono::milliseconds{random->between(least, most)};
-  };
-  fake::options out;
-  out.sandbox_start = 20ms;
-  out.sandbox_stop = 10ms;
-  out.pull = 100ms;
-  out.behave = [span, random](const runtime::container_config& container,
-                              const runtime::sandbox_config&) {
-    fake::behaviour does{.start = span(5, 400), .on_term = span(0, 1500)};
-    if (container.name == "task") {
-      does.runs = span(10, 3000);
-      does.exit_code = random->chance(1, 8) ? 1 : 0;
-    }
-    return does;
-  };
-  out.address = [node, life](std::uint32_t nth) {
-    return "10." + std::to_string(100 + node) + "." + std::to_string((life * 16 + nth / 250) % 250)
-           + "." + std::to_string(1 + nth % 250);
-  };
-  return out;
-}
-
 kernel::child informer(const char* name, api::request what, const node_life& l,
                        const kernel::stable<client::informer_actor>& to) {
   client::informer_settings s{.what = std::move(what), .servers = {l.api.handle()}};
@@ -62,9 +36,12 @@ kernel::child informer(const char* name, api::request what, const node_life& l,
 
 node_life::node_life(const kernel::process_ptr& p) : process(p), api(p), pods(p), services(p) {}
 
-nodes::nodes(cluster& c, std::size_t how_many) : c_(c) {
+nodes::nodes(cluster& c, std::size_t how_many, node_rewiring changes)
+    : c_(c), changes_(std::move(changes)) {
   for (std::size_t i = 0; i < how_many; ++i) {
-    all_.push_back({.name = "n" + std::to_string(i), .now = nullptr});
+    all_.push_back({.name = c.with.node_names + std::to_string(i),
+                    .now = nullptr,
+                    .runtime = std::make_shared<node_runtime>(c.world, i, 0)});
     start(i);
   }
 }
@@ -103,15 +80,14 @@ kernel::tree nodes::tree(std::size_t at, const std::shared_ptr<node_life>& l) {
   k.mounts = k.files;
   k.disk_driver = disks::make_simulated();
   k.runtime_name = "simulated";
-  k.driver = [this, with = runtime_of(c_, at, all_[at].lives),
-              to = l->runtime](const engine::actor_time& time) {
-    auto after = [this, time](duration span, std::function<void()> work) {
-      peeking_ ? work() : time.after(span, std::move(work));
-    };
-    *to = fake::make_driver({time.now, after}, with);
-    return *to;
+  k.driver = [on = all_[at].runtime](const engine::actor_time&) {
+    return std::shared_ptr<runtime::driver>{on, &on->driver()};
   };
+  kernel::tree beside;
+  if (changes_)
+    changes_(l->process, k, beside);
   auto parts = kubelet::assemble(l->process, std::move(k));
+  l->engine = parts.engine;
   kernel::tree informers;
   informers.children = {informer("pods", kubelet::pods_of(name), *l, l->pods),
                         informer("services", kubelet::services_for(name), *l, l->services)};
@@ -126,6 +102,7 @@ kernel::tree nodes::tree(std::size_t at, const std::shared_ptr<node_life>& l) {
     {.name = "informers", .spawn = kernel::subtree(std::move(informers))},
     {.name = "kubelet", .spawn = kernel::subtree(std::move(parts.tree))},
   };
+  out.children.insert(out.children.end(), beside.children.begin(), beside.children.end());
   return out;
 }
 
@@ -144,7 +121,7 @@ void nodes::start(std::size_t at) {
       c_.to.death(all_[at].name + ": actor " + path + " failed: " + why.message);
     c_.world.after(0ns, [this, at, l] {
       if (all_[at].now.get() == l)
-        crash(at, 1s);
+        kill(at, 1s);
     });
   });
   auto started = l->links->start(std::nullopt);
@@ -155,9 +132,16 @@ void nodes::start(std::size_t at) {
 
 void nodes::crash(std::size_t at, duration down) {
   auto& n = all_[at];
+  kill(at, down);
+  n.runtime = std::make_shared<node_runtime>(c_.world, at, n.lives);
+}
+
+void nodes::kill(std::size_t at, duration down) {
+  auto& n = all_[at];
   if (!n.now)
     return;
   c_.world.crash(n.now->process);
+  c_.network.release(n.name);
   c_.network.unplug(n.name);
   n.now->links->stop();
   past_.push_back(std::move(n.now));
@@ -178,41 +162,25 @@ bool nodes::kill_an_actor(std::size_t at) {
   return static_cast<bool>(l.process->kill(path));
 }
 
-void nodes::set_runtime_away(std::size_t at, bool away) {
-  if (up(at) && *all_[at].now->runtime)
-    (*all_[at].now->runtime)->set_away(away);
-}
+void nodes::set_runtime_away(std::size_t at, bool away) { all_[at].runtime->set_away(away); }
 
 void nodes::check_identities() {
   std::map<std::string, std::string> running; // uids by name
-  auto note = [&](const result<runtime::inventory>& there) {
-    if (!there)
-      return;
-    for (const auto& container : there->containers)
-      for (const auto& s : there->sandboxes)
+  for (const auto& n : all_) {
+    auto there = n.runtime->peek();
+    for (const auto& container : there.containers)
+      for (const auto& s : there.sandboxes)
         if (container.state == runtime::container_state::running && s.id == container.sandbox_id
-            && running.emplace(s.pod.name, s.pod.uid).first->second != s.pod.uid)
+            && running.emplace(s.pod.ns + "/" + s.pod.name, s.pod.uid).first->second != s.pod.uid)
           c_.to.violation("two pods named " + s.pod.name + " run at once");
-  };
-  peeking_ = true;
-  for (const auto& n : all_)
-    if (n.now && *n.now->runtime)
-      (*n.now->runtime)->list(note);
-  peeking_ = false;
+  }
 }
 
 std::vector<std::string> nodes::sandboxes(std::size_t at) {
-  if (!up(at) || !*all_[at].now->runtime)
-    return {};
-  auto found = std::make_shared<std::optional<std::vector<std::string>>>();
-  (*all_[at].now->runtime)->list([found](const result<runtime::inventory>& r) {
-    found->emplace();
-    if (r)
-      for (const auto& s : r->sandboxes)
-        (*found)->push_back(s.pod.uid);
-  });
-  c_.world.run_until([&] { return found->has_value(); }, 5s);
-  return found->value_or(std::vector<std::string>{});
+  std::vector<std::string> out;
+  for (const auto& s : all_[at].runtime->peek().sandboxes)
+    out.push_back(s.pod.uid);
+  return out;
 }
 
 } // namespace troupe::sim
