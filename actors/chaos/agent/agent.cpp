@@ -117,6 +117,10 @@ void begin(agent_ptr self, dealt& d, instant now) {
   d.begun = true;
   self->state.with.body->log("begins: " + describe(d.what));
   enforce(self, now);
+  if (d.what.kind == fault_kind::kill_process || d.what.kind == fault_kind::power_off)
+    for (const auto& other : self->state.faults)
+      if (other.begun && &other != &d)
+        self->state.with.body->log("ends with the process: " + describe(other.what));
   if (d.what.kind == fault_kind::kill_actor)
     (void)self->process().kill(d.what.actor); // else it has died by itself since
   else
