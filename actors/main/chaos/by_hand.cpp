@@ -4,11 +4,15 @@
 #include "actors/chaos/run/read.hpp"
 #include "actors/main/chaos/target.hpp"
 #include "actors/main/program.hpp"
+#include "actors/main/up/state.hpp"
+#include "runtime/host/files.hpp"
 
 #include <nlohmann/json.hpp>
 
+#include <csignal>
 #include <iomanip>
 #include <iostream>
+#include <sstream>
 
 namespace troupe::program {
 namespace {
@@ -82,8 +86,30 @@ result<int> strike_by_hand(const common_options& common, const strike_wishes& o)
   return 0;
 }
 
+/// A frozen process hears no order, but those of `troupe up` are in reach of a signal. Gives the
+/// number of those that were frozen; an empty `only` means all.
+std::size_t thaw_here(const common_options& common, const std::string& only) {
+  std::size_t thawed = 0;
+  for (const auto& p : up::load_state(common.data_dir + "/up.json").value_or({}).processes) {
+    if (p.pid <= 0 || (!only.empty() && p.name != only))
+      continue;
+    const auto first = std::to_string(p.pid); // a node's program is a child of its first process
+    std::istringstream all{first + " "
+                           + runtime::text_of("/proc/" + first + "/task/" + first + "/children")};
+    for (pid_t pid = 0; all >> pid;)
+      if (runtime::text_of("/proc/" + std::to_string(pid) + "/status").find("State:\tT")
+            != std::string::npos
+          && kill(pid, SIGCONT) == 0) {
+        std::cout << "ended: freeze " << p.name << "\n";
+        ++thawed;
+      }
+  }
+  return thawed;
+}
+
 result<int> heal_by_hand(const common_options& common, const strike_wishes& o) {
   OR_RETURN(auto on, find_target(common, o));
+  const auto thawed = on.started_here ? thaw_here(common, o.victim) : 0;
   chaos::remote_world world{on.reach};
   OR_RETURN(auto now, world.connect());
   chaos::call what{.method = "POST", .target = "/troupe/chaos/heal", .deadline = 10s};
@@ -104,7 +130,7 @@ result<int> heal_by_hand(const common_options& common, const strike_wishes& o) {
       f->lasts = 0s;
       std::cout << "ended: " << chaos::describe(*f) << "\n";
     }
-  if (healed.empty() && unreached.empty())
+  if (thawed == 0 && healed.empty() && unreached.empty())
     std::cout << "no fault was in force\n";
   for (const auto& one : unreached)
     std::cerr << "troupe: " << one.value("name", "") << " was not reached (" << one.value("why", "")
