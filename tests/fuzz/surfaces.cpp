@@ -5,7 +5,7 @@
 namespace troupe::fuzz {
 
 std::span<const surface> surfaces() {
-  static constexpr std::array<surface, 20> all{{{"json", run_json},
+  static constexpr std::array<surface, 21> all{{{"json", run_json},
                                                 {"yaml", run_yaml},
                                                 {"protobuf", run_protobuf},
                                                 {"patches", run_patches},
@@ -18,6 +18,7 @@ std::span<const surface> surfaces() {
                                                 {"selectors", run_selectors},
                                                 {"http", run_http},
                                                 {"config_maps", run_config_maps},
+                                                {"objects", run_objects},
                                                 {"dns", run_dns},
                                                 {"reviews", run_reviews},
                                                 {"tokens", run_tokens},

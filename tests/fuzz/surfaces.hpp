@@ -40,6 +40,7 @@ void run_wishes(std::string_view bytes);
 void run_selectors(std::string_view bytes);
 void run_http(std::string_view bytes);
 void run_config_maps(std::string_view bytes);
+void run_objects(std::string_view bytes);
 void run_dns(std::string_view bytes);
 void run_reviews(std::string_view bytes);
 void run_tokens(std::string_view bytes);

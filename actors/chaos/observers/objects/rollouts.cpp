@@ -124,7 +124,7 @@ void rollout_judge::take_set(const step& s, const change& c, remarks& to) {
     drop_if_empty(was_of);
   }
   const bool is_head = c.after && o.meta.controller() == nullptr;
-  if (is_head || families_.contains(uid))
+  if (is_head || (c.before && families_.contains(uid)))
     take_head(s, {c.before, is_head ? c.after : nullptr});
   if (is_of.empty())
     return;

@@ -28,6 +28,9 @@ constexpr std::array<kind_row, kind_count> rows{{
 }};
 constexpr std::string_view simulated_runtime = "simulated:";
 
+/// As the API validates counts; sums and products of two cannot overflow.
+std::int64_t int32(std::int64_t n) { return std::clamp<std::int64_t>(n, 0, INT32_MAX); }
+
 bool is_true(reader status, std::string_view type) {
   bool found = false;
   status["conditions"].each(
@@ -112,12 +115,13 @@ void read_strategy(kind k, reader spec, workload_facts& to) {
   to.updates = type != "OnDelete" && !spec["paused"].flag() && rolling["partition"].number() == 0;
   if (type != "RollingUpdate")
     return;
-  const views::share quarter{25, true};
-  to.surge = views::read_share(rolling["maxSurge"], deployment ? quarter : views::share{})
-               .of(to.replicas, true);
-  to.unavailable =
-    views::read_share(rolling["maxUnavailable"], deployment ? quarter : views::share{1, false})
-      .of(to.replicas, !deployment);
+  auto pods = [&](const char* field, std::int64_t otherwise, bool round_up) {
+    auto share = views::read_share(rolling[field], {deployment ? 25 : otherwise, deployment});
+    share.value = int32(share.value);
+    return share.of(to.replicas, round_up);
+  };
+  to.surge = pods("maxSurge", 0, true);
+  to.unavailable = pods("maxUnavailable", 1, !deployment);
   if (to.unavailable == 0 && to.surge == 0) // that would stand still
     to.unavailable = 1;
 }
@@ -128,10 +132,11 @@ result<workload_facts> read_workload(kind k, const api::object& o) {
   auto status = root["status"];
   const bool daemons = k == kind::daemon_set;
   workload_facts out{
-    .replicas = daemons ? status["desiredNumberScheduled"].number() : spec["replicas"].number(1),
+    .replicas =
+      int32(daemons ? status["desiredNumberScheduled"].number() : spec["replicas"].number(1)),
     .template_hash = std::hash<std::string>{}(spec["template"].raw()),
     .ordered = k == kind::stateful_set && spec["podManagementPolicy"].view() != "Parallel",
-    .first_ordinal = spec["ordinals"]["start"].number(),
+    .first_ordinal = int32(spec["ordinals"]["start"].number()),
     .observed_generation = status["observedGeneration"].number(),
     .pods = status[daemons ? "currentNumberScheduled" : "replicas"].number(),
     .updated = status[daemons ? "updatedNumberScheduled" : "updatedReplicas"].number(),

@@ -27,15 +27,14 @@ const seen* service_at(const objects::store& all, const std::string& ns, const a
 }
 
 /// Null: it has none that is watched.
-const seen* workload_above(const objects::store& all, const seen& o) {
+const seen* workload_above(const objects::store& all, const seen& pod) {
   using enum objects::kind;
-  for (auto k : {deployment, replica_set, stateful_set, daemon_set})
-    if (!o.owner(k).empty()) {
-      const auto* above = all.find(k, o.meta.ns, o.meta.controller()->name);
-      const auto* top = above == nullptr ? nullptr : workload_above(all, *above);
-      return top == nullptr ? above : top;
-    }
-  return nullptr;
+  const auto* out = &pod;
+  for (auto k : {replica_set, deployment, stateful_set, daemon_set})
+    if (!out->owner(k).empty())
+      if (const auto* above = all.find(k, pod.meta.ns, out->meta.controller()->name))
+        out = above;
+  return out == &pod ? nullptr : out;
 }
 
 void add_pod(const seen& pod, bool listed, sight& to) {
