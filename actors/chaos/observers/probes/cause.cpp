@@ -28,9 +28,9 @@ const seen* service_at(const objects::store& all, const std::string& ns, const a
 
 /// Null: it has none that is watched.
 const seen* workload_above(const objects::store& all, const seen& pod) {
-  using enum objects::kind;
+  using objects::kind;
   const auto* out = &pod;
-  for (auto k : {replica_set, deployment, stateful_set, daemon_set})
+  for (auto k : {kind::replica_set, kind::deployment, kind::stateful_set, kind::daemon_set})
     if (!out->owner(k).empty())
       if (const auto* above = all.find(k, pod.meta.ns, out->meta.controller()->name))
         out = above;
