@@ -1,4 +1,4 @@
-"""What the chaos drivers share: options, processes of a cluster, the judge of histories, the verdict."""
+"""What the chaos drivers share: options, processes of a cluster, the verdict."""
 import argparse
 import os
 import signal
@@ -12,28 +12,22 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
 from cluster import ROOT, TROUPE, Failed, until  # noqa: E402
 from rows import show_logs  # noqa: E402
 
+sys.path.insert(0, ROOT)
+from tests.harness.chaos_run import IDLE, ChaosRun  # noqa: E402, F401
+
 
 def options(description, rounds, short, more=None):
     """--rounds N, --short (few rounds), --keep (the data directory stays)."""
     parser = argparse.ArgumentParser(description=description)
     parser.add_argument("--rounds", type=int, help=f"default {rounds}")
     parser.add_argument("--short", action="store_true", help=f"{short} rounds")
-    parser.add_argument("--keep", action="store_true", help="leave the data directory and the history")
+    parser.add_argument("--keep", action="store_true", help="leave the data directory")
     if more:
         more(parser)
     chosen = parser.parse_args()
     if chosen.rounds is None:
         chosen.rounds = short if chosen.short else rounds
     return chosen
-
-
-def judge_program():
-    beside = os.path.join(os.path.dirname(TROUPE), "tests", "chaos", "check-history")
-    for path in (os.environ.get("CHECK_HISTORY", ""), beside, os.path.join(ROOT, "build/release/tests/chaos/check-history"),
-                 os.path.join(ROOT, "build/dev/tests/chaos/check-history")):
-        if os.path.exists(path):
-            return path
-    raise Failed("check-history is not built: run `ninja -C build/release check-history`, or name it in CHECK_HISTORY")
 
 
 class Verdict:
@@ -51,10 +45,11 @@ class Verdict:
                 show_logs()
         return holds
 
-    def history(self, file):
-        done = subprocess.run([judge_program(), file], capture_output=True, text=True)
-        print("history: " + done.stdout.strip() + done.stderr.strip(), flush=True)
-        self.expect(done.returncode == 0, "the history is linearizable")
+    def chaos_run(self, chaos, what):
+        """Ends a ChaosRun and takes its verdict."""
+        chaos.stop()
+        flaws = chaos.flaws()
+        self.expect(not flaws, f"{what}: the data is whole: {flaws}")
 
     def end(self, name):
         if self.flaws:

@@ -1,5 +1,4 @@
 """Faults of real masters: each strikes, and can be taken back. What strikes needs the cluster to name processes."""
-import json
 import os
 import random
 import signal
@@ -7,7 +6,7 @@ import subprocess
 import time
 
 from drive import processes, shoot, until
-from cluster import TROUPE, Failed
+from cluster import Failed
 
 
 class Fault:
@@ -15,7 +14,6 @@ class Fault:
 
     what = "nothing"
     hold = 0.0  # seconds between strike and heal
-    hides = False  # whether its victim cannot be spoken to meanwhile
 
     def __init__(self, cluster, victim, draw):
         self.cluster, self.victim, self.draw = cluster, victim, draw
@@ -36,7 +34,6 @@ class Fault:
 
 class Kill(Fault):
     what = "kill -9"
-    hides = True
 
     def strike(self):
         return shoot(self.pid)
@@ -49,7 +46,6 @@ class Kill(Fault):
 class Stop(Fault):
     what = "SIGSTOP"
     hold = 5.0
-    hides = True
 
     def strike(self):
         os.kill(self.pid, signal.SIGSTOP)
@@ -91,80 +87,6 @@ class Partition(Fault):
         self._nft("delete table ip chaos\n")  # it would go with the namespace, which ends with the process
 
 
-class BentLog(Fault):
-    """While the victim is down, its log is cut or has a bit flipped at a random place in use. It must come back by
-    itself and agree with the others: taken in again as a new member, unless those bytes were not needed any more."""
-
-    hides = True
-
-    def __init__(self, cluster, victim, draw, how="flip"):
-        super().__init__(cluster, victim, draw)
-        self.how, self.what, self.starter = how, f"log {how}", None
-
-    def _segments(self):
-        """Of the log that is in use: a damaged one stays beside its successor, which has the greater number."""
-        store = os.path.join(self.cluster.dir, self.victim, "store")
-        logs = [d for d in os.listdir(store) if d == "log" or d.startswith("log-")]
-        log = os.path.join(store, max(logs, key=lambda d: int(d[4:] or 0)))
-        return sorted(os.path.join(log, f) for f in os.listdir(log) if f.endswith(".log"))
-
-    @staticmethod
-    def _used(path):
-        """Bytes up to the last that is not zero: files are prewritten with zeros."""
-        with open(path, "rb") as f:
-            return len(f.read().rstrip(b"\0"))
-
-    def _bend(self, path):
-        used = self._used(path)
-        at = self.draw.randrange(max(1, used))
-        with open(path, "r+b") as f:
-            if self.how == "cut":
-                f.truncate(at)
-            else:
-                f.seek(at)
-                byte = f.read(1)[0]
-                f.seek(at)
-                f.write(bytes([byte ^ (1 << self.draw.randrange(8))]))
-        return f"{os.path.basename(path)} at byte {at} of {used}"
-
-    def strike(self):
-        self.cluster.troupe("kill", self.victim, "--stay-down")
-        struck = time.monotonic_ns()
-        until(lambda: processes(self.cluster)[self.victim]["pid"] == 0, 10, f"{self.victim} is down")
-        self.path = self.draw.choice(self._segments())
-        self.where = self._bend(self.path)
-        self.said = os.path.getsize(self._log())
-        return struck
-
-    def _log(self):
-        return os.path.join(self.cluster.dir, self.victim, "log")
-
-    def _roles(self):
-        return [m["role"] for m in json.loads(self.cluster.troupe("member", "list", "-o", "json"))["members"]]
-
-    def heal(self):
-        self.starter = subprocess.Popen(
-            [TROUPE, "--data-dir", self.cluster.dir, "up", "--detach", "--masters", str(self.cluster.masters), "--nodes",
-             str(self.cluster.nodes)], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        until(lambda: processes(self.cluster)[self.victim]["pid"] != 0, 30, f"{self.victim} is started again")
-
-    def expect(self, verdict, what):
-        try:
-            self.starter.wait(60)
-        except subprocess.TimeoutExpired:
-            self.starter.kill()
-            self.starter.wait()
-            verdict.expect(False, f"{what}: troupe up ends")
-        with open(self._log(), errors="replace") as f:
-            f.seek(self.said)
-            told = [line for line in f if "take " + self.victim + " in again" in line]
-        until(lambda: sorted(self._roles()) == ["leader"] + ["voter"] * (self.cluster.masters - 1), 15, f"{what}: all vote again")
-        verdict.expect(os.path.exists(self.path) or not told, f"{what}: the damaged file is kept")
-        verdict.expect(len(told) <= 1 and all(os.path.basename(self.path) in line for line in told), f"{what}: one line names it: {told}")
-        verdict.expect(told or self.how != "cut", f"{what}: a cut file is always noticed")
-        print(f"  {'taken in again' if told else 'not needed any more'}: {self.where}")
-
-
 def leader_of(cluster):
     return until(lambda: cluster.status()["leader"], 20, "a leader")
 
@@ -185,8 +107,6 @@ KINDS = {
     "mute-leader": ("leader", lambda c, v, d: Partition(c, v, d, "out")),
     "cut-off-follower": ("follower", Partition),
     "mute-follower": ("follower", lambda c, v, d: Partition(c, v, d, "out")),
-    "log-flipped": ("any", lambda c, v, d: BentLog(c, v, d, "flip")),
-    "log-cut": ("any", lambda c, v, d: BentLog(c, v, d, "cut")),
 }
 
 
@@ -194,8 +114,7 @@ def make(kind, cluster, draw):
     if kind not in KINDS:
         raise Failed(f"there is no fault '{kind}': choose among {', '.join(KINDS)}")
     whom, how = KINDS[kind]
-    leads = whom == "leader" or (whom == "any" and draw.random() < 0.5)
-    return how(cluster, leader_of(cluster) if leads else follower_of(cluster, draw), draw)
+    return how(cluster, leader_of(cluster) if whom == "leader" else follower_of(cluster, draw), draw)
 
 
 def deck(kinds, draw):

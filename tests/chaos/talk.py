@@ -101,5 +101,4 @@ class Channel:
 
 
 MERGE = "application/merge-patch+json"
-JSON_PATCH = "application/json-patch+json"
 
