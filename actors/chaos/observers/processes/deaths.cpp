@@ -68,6 +68,7 @@ bool ends_process(const fault& f, const std::set<std::string>& vital) {
 void deaths::see_actors(const seen_process& p, known_process& known, instant at,
                         std::vector<restart>& out) {
   std::map<std::string_view, const seen_actor*> rows; // a scope and its supervisor share a path
+  known.vital.clear();
   for (const auto& a : p.actors) {
     if (auto& row = rows[a.path]; row == nullptr || row->restarts < a.restarts)
       row = &a;
@@ -93,7 +94,7 @@ std::vector<restart> deaths::see(const picture& now, instant at) {
       continue;
     auto& known = known_.try_emplace(p.name, known_process{.life = p.life}).first->second;
     if (std::exchange(known.life, p.life) != p.life) {
-      out.push_back({.process = p.name, .after = known.seen, .before = at});
+      out.push_back({.process = p.name, .after = known.seen, .before = at, .vital = known.vital});
       known.actors.clear();
     }
     see_actors(p, known, at, out);
@@ -111,7 +112,7 @@ bool deaths::explain(const restart& r, std::span<const blow> blows) {
     });
   auto& known = known_.at(r.process);
   for (const auto* b : near)
-    if (ends_process(b->what, known.vital) && known.spent.insert(b->number).second)
+    if (ends_process(b->what, r.vital) && known.spent.insert(b->number).second)
       return true;
   return std::cmp_greater(std::ranges::count_if(blows_near(r, blows, tolerance_span), kills_actor),
                           tolerated);

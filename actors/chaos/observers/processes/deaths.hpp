@@ -15,6 +15,7 @@ struct restart {
   std::optional<std::string> actor{}; // none: the process itself
   std::string why{};                  // the actor died
   instant after{}, before{};          // the pictures between which it happened
+  std::set<std::string> vital{};      // actors whose death would have ended the process
 };
 
 class deaths {
