@@ -76,7 +76,8 @@ void remote_world::order(call what, const std::string& victim, bool repeated,
   // The best one last. The kubeconfig's address may lead to a master under a fault.
   std::ranges::stable_sort(all, std::greater{}, [&, at = now()](std::size_t i) {
     const auto& one = doors_[i];
-    return std::tuple{one.troubled_until > at, one.master.empty(), one.master == victim};
+    const bool second_best = what.master.empty() ? one.master == victim : one.master != what.master;
+    return std::tuple{one.troubled_until > at, one.master.empty(), second_best};
   });
   try_doors(what, std::move(all), repeated, done);
 }
@@ -113,9 +114,12 @@ void remote_world::strike(const fault& what, then<void> done) {
       victim->troubled_until = std::max(victim->troubled_until, now() + what.lasts + shunned_for);
     tell(r);
   };
+  // Where several masters die at once, only the victim itself surely lives to answer.
+  const bool at_victim = what.majority && what.kind == fault_kind::kill_process;
   order({.method = "POST",
          .target = "/troupe/chaos/strike",
          .body = json_of(what).dump(-1, ' ', false, json::error_handler_t::replace),
+         .master = at_victim ? what.process : "",
          .deadline = order_within},
         what.process, false, without_body(note));
 }
