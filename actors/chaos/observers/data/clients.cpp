@@ -83,7 +83,7 @@ private:
     if (client != any_client)
       return use_register(r, deed::read);
     // A pause between writes must be the cluster's, and not the dice's.
-    if (calmed_ || books_->pauses->open(stage_.world.now()).lasts > 2 * load_.pace)
+    if (calmed_ || books_->pauses->open(stage_.world.now()).lasts > 250ms + 2 * load_.pace)
       return use_register(r, deed::write);
     if (!spent_.empty() && random_.chance(1, 4))
       return remove_spent(r);

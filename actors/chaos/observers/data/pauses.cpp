@@ -31,7 +31,7 @@ std::optional<duration> pauses::cost_of(instant fault) const {
 std::vector<duration> pauses::costs() const {
   auto out = costs_;
   for (const auto fault : faults_)
-    if (const auto cost = cost_of(fault))
+    if (const auto cost = cost_of(fault); cost && fault + onset < acknowledged_.back())
       out.push_back(*cost);
   std::ranges::sort(out);
   return out;

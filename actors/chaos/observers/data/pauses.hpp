@@ -29,7 +29,7 @@ public:
   /// A fault on a master; it may be told some seconds late. Its cost is the longest pause that
   /// reaches into its onset.
   void struck(instant at);
-  /// Of the faults after which a write was acknowledged, ascending.
+  /// Of the faults after whose onset a write was acknowledged, ascending.
   std::vector<duration> costs() const;
 
 private:

@@ -132,10 +132,10 @@ private:
     const auto& n = books_->streams.counted();
     const auto told =
       std::to_string(all_.size()) + (all_.size() == 1 ? " watch was" : " watches were") + " told "
-      + std::to_string(n.events) + " events and " + std::to_string(n.bookmarks)
-      + " bookmarks, in order and without a gap among " + std::to_string(n.acknowledged)
-      + " acknowledged versions (" + std::to_string(resumed_) + " tries to resume, "
-      + std::to_string(expired_) + " lists after 410).";
+      + std::to_string(n.events) + " events in order, without a gap among "
+      + std::to_string(n.acknowledged) + " acknowledged versions (bookmarks: "
+      + std::to_string(n.bookmarks) + ", tries to resume: " + std::to_string(resumed_)
+      + ", lists after 410: " + std::to_string(expired_) + ").";
     if (!unanswered_.empty())
       journal.unchecked(watches_hold, told + unanswered_);
     else if (n.acknowledged == 0)

@@ -34,7 +34,7 @@ public:
     bool measured = false;         // any process told its memory
   };
 
-  /// `connections`: how many the run itself may hold to one master.
+  /// `connections`: by how many the run's own to one master may grow, little by little.
   explicit leaks(std::uint32_t connections) : connections_(connections) {}
 
   /// A picture under load; a life that has ended is judged. `at`: since the run began.

@@ -7,10 +7,6 @@
 namespace troupe::chaos::processes {
 namespace {
 
-std::string counted(std::size_t n, const std::string& one, const std::string& many) {
-  return std::to_string(n) + " " + (n == 1 ? one : many);
-}
-
 /// Elections, restarts, and whether all are back.
 class roll_call final : public observer {
 public:
@@ -132,7 +128,7 @@ private:
 
 class leak_watch final : public observer {
 public:
-  explicit leak_watch(stage& s) : stage_(s), leaks_(s.scenario.workload.clients + others) {}
+  explicit leak_watch(stage& s) : stage_(s), leaks_(s.scenario.workload.clients / 2 + 2) {}
 
   void calm() override { calm_ = true; }
 
@@ -152,22 +148,20 @@ public:
       stage_.journal.unchecked(
         name, "No process was seen for long enough in one life and without a fault.");
     else
-      stage_.journal.held(name, "In " + counted(n.stretches, "stretch", "stretches")
-                                  + " of one life and role, low-water marks rose by at most "
-                                  + amount_text(leaks::memory, n.growth[leaks::memory]) + ", "
-                                  + amount_text(leaks::descriptors, n.growth[leaks::descriptors])
-                                  + " and " + amount_text(leaks::threads, n.growth[leaks::threads])
-                                  + ". Long enough for a trend: " + std::to_string(n.trends)
-                                  + " for descriptors and threads (1 minute), "
-                                  + std::to_string(n.memory_trends)
-                                  + " for memory (21 minutes). The others only had wide bounds.");
+      stage_.journal.held(
+        name, "In " + std::to_string(n.stretches) + (n.stretches == 1 ? " stretch" : " stretches")
+                + " of one life and role, low-water marks rose by at most "
+                + amount_text(leaks::memory, n.growth[leaks::memory]) + ", "
+                + amount_text(leaks::descriptors, n.growth[leaks::descriptors]) + " and "
+                + amount_text(leaks::threads, n.growth[leaks::threads])
+                + ". Long enough for a trend: " + std::to_string(n.trends)
+                + " for descriptors and threads (1 minute), " + std::to_string(n.memory_trends)
+                + " for memory (21 minutes). The others only had wide bounds.");
     done();
   }
 
 private:
   static constexpr const char* name = "no-leak";
-  /// The run's watches and surveys gather at a master that outlives the others.
-  static constexpr std::uint32_t others = 8;
 
   void note(const std::optional<leaks::leak>& found) {
     if (found)

@@ -234,14 +234,14 @@ TEST_CASE("chaos data: a fault costs the pause that it begins") {
   const instant zero{};
   pauses judge{zero};
   judge.struck(zero + 1s);
-  for (const auto time : {990ms, 1010ms, 1310ms, 1320ms, 1600ms, 1700ms, 5000ms, 5100ms})
+  for (const auto time : {990ms, 1010ms, 1310ms, 1320ms, 1600ms, 1700ms, 5000ms, 5600ms})
     judge.acknowledged(zero + time);
-  judge.struck(zero + 5s); // told late
-  judge.struck(zero + 6s); // no write since
-  CHECK(judge.costs() == std::vector<duration>{100ms, 300ms});
+  judge.struck(zero + 5s);     // told late
+  judge.struck(zero + 5500ms); // no write since its onset
+  CHECK(judge.costs() == std::vector<duration>{300ms, 600ms});
   CHECK(judge.longest().from == zero + 1700ms);
   CHECK(judge.longest().lasts == 3300ms);
-  CHECK(judge.open(zero + 7s).lasts == 1900ms);
+  CHECK(judge.open(zero + 7s).lasts == 1400ms);
 }
 
 } // namespace
