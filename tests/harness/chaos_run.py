@@ -11,7 +11,7 @@ from cluster import TROUPE, Cluster, expect, until
 
 DATA = ("no-lost-write", "linearizable", "watches", "writes-go-on", "no-stray-death", "settles", "faults-done")
 # A run needs a fault. This one changes nothing, and leaves the cluster to the test.
-IDLE = {"do": "pause-actor", "process": "follower", "actor": "raw", "at": "1s", "for": "1ms"}
+IDLE = {"do": "pause-actor", "process": "follower", "actor": "masters", "at": "1s", "for": "1ms"}
 
 
 class ChaosRun:

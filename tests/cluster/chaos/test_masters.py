@@ -47,7 +47,7 @@ def held(run: ChaosRun, *more: str) -> dict[str, Any]:
 
 def test_leader_kills_with_the_kill_of_a_balancer(cluster: Cluster, admin: Client) -> None:
     with ChaosRun(cluster, "leader-kills", "--seed", "1", "--for", "9s") as run:
-        run.wait_for("is started again")
+        run.wait_for("kill master-")
         balancer = pid_of(cluster, "balancer-1")
         os.kill(balancer, signal.SIGKILL)
         until(lambda: admin.clone().get("/readyz"), 20, "an answer at the kubeconfig's address")
@@ -59,7 +59,7 @@ def test_leader_kills_with_the_kill_of_a_balancer(cluster: Cluster, admin: Clien
     assert len(texts(outcome, "election")) > kills
     assert seconds(outcome, "writes-go-on", "took {} in the median") <= 1
     writes = next(series["good"] for series in outcome["requests"] if series["name"] == "writes")
-    assert sum(writes) >= 8 * 12 * outcome["planned"], "each client does 20 requests a second, 12 of them writes"
+    within(8 * outcome["planned"] / sum(writes), 1 / 12, "a write of one of the 8 clients, with the reads between")
 
 
 def test_all_masters(cluster: Cluster) -> None:
