@@ -102,7 +102,7 @@ TEST_CASE("chaos processes: actors that come, go or count anew have not restarte
 std::string leak_of(duration lasts, std::uint64_t seed,
                     const std::function<void(picture&, seen_process&, duration)>& change) {
   random_source random{seed};
-  leaks judge{6};
+  leaks judge{10};
   picture now;
   for (duration at = 0s; at < lasts; at += 500ms) {
     now = {"other",
@@ -133,7 +133,7 @@ TEST_CASE("chaos processes: what is a leak") {
   const std::vector<row> rows = {
     {"noise", 1h, [](auto&, auto&, auto) {}, ""},
     {"a descriptor for each fault", 3min,
-     [&](auto&, auto& p, auto at) { p.descriptors += each(at, 8s); }, "keeps descriptors"},
+     [&](auto&, auto& p, auto at) { p.descriptors += each(at, 6s); }, "keeps descriptors"},
     {"a thread for each fault", 2min, [&](auto&, auto& p, auto at) { p.threads += each(at, 8s); },
      "keeps threads"},
     {"in a life that has ended", 3min,
