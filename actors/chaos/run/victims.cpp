@@ -66,13 +66,13 @@ std::string unbearable(const picture& now, const seen_process& victim, const fau
   return {};
 }
 
-/// What the many actors of one sort share: the path without numbers and names of pods or nodes.
+/// What the many actors of one sort share: the path without numbers, pods, nodes and resources.
 std::string sort_of(std::string_view path) {
   std::string out;
   for (std::string_view above; !path.empty();) {
     const auto step = path.substr(0, path.find('/'));
     path.remove_prefix(std::min(step.size() + 1, path.size()));
-    if (above != "pods" && above != "nodes")
+    if (above != "pods" && above != "nodes" && above != "informers")
       std::ranges::copy_if(step, std::back_inserter(out),
                            [](char c) { return c < '0' || c > '9'; });
     out += '/';
