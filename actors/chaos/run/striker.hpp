@@ -12,7 +12,7 @@ namespace troupe::chaos {
 class striker {
 public:
   /// A fault that cannot be done at its time is tried for so long, and then skipped.
-  static constexpr duration patience = 5s;
+  static constexpr duration patience = 10s;
 
   striker(stage& on, std::vector<planned_fault> plan, std::string spare)
       : stage_(on), plan_(std::move(plan)), spare_(std::move(spare)) {}
