@@ -53,18 +53,20 @@ export const follow = (within: Page | Locator, name: string | RegExp): Promise<v
   within.getByRole("link", { name }).first().click();
 
 /** Runs the steps whose names match `only`. After one that fails the others still run. */
-export const stepsOn = (page: Page, only = "") => async (name: string, walk: () => Promise<void>) => {
-  if (!new RegExp(only).test(name)) return;
-  const began = Date.now();
-  try {
-    await walk();
-    deepEqual(complaints, []);
-    console.log(`ok    ${name} (${((Date.now() - began) / 1000).toFixed(1)} s)`);
-  } catch (error) {
-    console.log(
-      `FAIL  ${name}: ${(error as Error).stack}\n${page.url()}: ${(await page.locator("body").innerText()).replace(/\s+/g, " ").slice(0, 1500)}`,
-    );
-    process.exitCode = 1;
-  }
-  complaints.length = 0;
-};
+export const stepsOn =
+  (page: Page, only = "") =>
+  async (name: string, walk: () => Promise<void>) => {
+    if (!new RegExp(only).test(name)) return;
+    const began = Date.now();
+    try {
+      await walk();
+      deepEqual(complaints, []);
+      console.log(`ok    ${name} (${((Date.now() - began) / 1000).toFixed(1)} s)`);
+    } catch (error) {
+      console.log(
+        `FAIL  ${name}: ${(error as Error).stack}\n${page.url()}: ${(await page.locator("body").innerText()).replace(/\s+/g, " ").slice(0, 1500)}`,
+      );
+      process.exitCode = 1;
+    }
+    complaints.length = 0;
+  };

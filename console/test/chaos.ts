@@ -76,7 +76,9 @@ await step("a fault is healed, and a run is stopped", async () => {
   await openChaos();
   await sees(panel("Runs"), "held");
   await press(view, "My scenario");
-  await page.getByLabel("Scenario in YAML").fill("faults: [{do: slow-link, process: node-1, by: 1ms, at: 0s, for: 4m}]");
+  await page
+    .getByLabel("Scenario in YAML")
+    .fill("faults: [{do: slow-link, process: node-1, by: 1ms, at: 0s, for: 4m}]");
   await page.getByLabel("Faults for").fill("10m");
   await start();
   await marks("fault").first().waitFor();

@@ -1,5 +1,5 @@
 // A user's way through every view; kubectl judges what was changed. tests/e2e/console runs it.
-import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
+import { equal, match, notEqual, ok } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { browser, follow, kubectl, newPage, origin, press, sees, stepsOn, troupe, until } from "./browser";

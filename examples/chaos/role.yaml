@@ -12,6 +12,7 @@ rules:
   # A run's namespace, its workload and its record; pods are also victims.
   - {apiGroups: [""], resources: [namespaces, configmaps, pods, services], verbs: [get, list, watch, create, update, patch, delete]}
   - {apiGroups: [apps, batch], resources: ["*"], verbs: [get, list, watch, create, update, patch, delete]}
+  - {apiGroups: [""], resources: [configmaps], verbs: [deletecollection]} # the records of old runs
   # What else the invariants are about.
   - {apiGroups: [""], resources: [nodes, serviceaccounts], verbs: [get, list, watch]}
   - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [get, list, watch]}

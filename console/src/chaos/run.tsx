@@ -14,9 +14,16 @@ import { Lanes, messagesPage, rangeQuery } from "./lanes";
 function saysOf(run: Run): string {
   if (run.state === "stopping") return "No more faults. The cluster heals and is judged as usual.";
   if (run.state === "running") return `${stopwatch(run.length)} so far; its faults take ${stopwatch(run.planned)}.`;
-  if (run.state !== "abandoned") return run.headline + (run.stopped ? " It was stopped early." : "");
-  return `Nothing has come from it since ${dated(run.beat, Date.now())}: its command or its host has died, or cannot write. Its faults end by themselves.`;
+  if (run.state !== "abandoned")
+    return run.headline.replace(/^\w+: /, "") + (run.stopped ? " It was stopped early." : "");
+  const since = dated(run.beat, Date.now());
+  return `Silent since ${since}: its command or its host has died, or cannot write. Its faults end by themselves.`;
 }
+
+/** Lines break between its words, not at the dashes of an option. */
+const Command = ({ text }: { text: string }) => (
+  <code class="command">{text.split(/( )/).map((word) => (word === " " ? word : <span>{word}</span>))}</code>
+);
 
 function Break({ of, run, marks }: Story & { of: Invariant }) {
   const at = of.at ?? 0;
@@ -162,7 +169,7 @@ function Told(story: Story) {
               of={{
                 Began: dated(run.began, Date.now()),
                 Seed: run.seed,
-                Repeat: run.repeat && <code>{run.repeat}</code>,
+                Repeat: run.repeat && <Command text={run.repeat} />,
               }}
             />
           </Panel>

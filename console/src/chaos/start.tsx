@@ -52,18 +52,15 @@ const Tick = ({ on, set, children }: { on: boolean; set: (on: boolean) => void; 
 );
 
 const BuiltIn = ({ all, chosen }: { all: Scenario[]; chosen?: Scenario }) => (
-  <>
-    <div class="line">
-      <select aria-label="Scenario" value={chosen?.name} onChange={(e) => change({ name: e.currentTarget.value })}>
-        {all.map(({ name }) => (
-          <option key={name}>{name}</option>
-        ))}
-      </select>
-      <span class="soft grow">{chosen?.about}</span>
-      <Button onClick={() => change({ form: "text", text: chosen?.text })}>Edit a copy</Button>
-    </div>
-    <pre>{chosen?.text.trim()}</pre>
-  </>
+  <div class="line">
+    <select aria-label="Scenario" value={chosen?.name} onChange={(e) => change({ name: e.currentTarget.value })}>
+      {all.map(({ name }) => (
+        <option key={name}>{name}</option>
+      ))}
+    </select>
+    <span class="soft grow">{chosen?.about}</span>
+    <Button onClick={() => change({ form: "text", text: chosen?.text })}>Edit a copy</Button>
+  </div>
 );
 
 const ShortForm = ({ kill }: Draft) => (
@@ -127,6 +124,7 @@ export function NewRun() {
           Start…
         </Button>
       </div>
+      {builtIn && <pre>{builtIn.text.trim()}</pre>}
       {asking && (
         <Confirm
           title="Break this cluster on purpose?"

@@ -10,7 +10,8 @@ export function stopwatch(seconds: number, fine = false): string {
   const tenths = Math.floor(Math.max(0, seconds) * 10 + 1e-6);
   const [hours, minutes] = [Math.floor(tenths / 36000), Math.floor(tenths / 600) % 60];
   const two = (n: number) => String(n).padStart(2, "0");
-  return `${hours ? `${hours}:${two(minutes)}` : minutes}:${two(Math.floor(tenths / 10) % 60)}${fine ? `.${tenths % 10}` : ""}`;
+  const whole = `${hours ? `${hours}:${two(minutes)}` : minutes}:${two(Math.floor(tenths / 10) % 60)}`;
+  return fine ? `${whole}.${tenths % 10}` : whole;
 }
 
 /** The shortest round span that is at least `least`. */

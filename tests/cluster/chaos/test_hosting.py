@@ -38,11 +38,11 @@ def stop(admin, run):
     return json.loads(record(admin, run)["summary"])
 
 
-def strikers(cluster):
-    """Who has ordered faults, by the masters' audit logs."""
+def strikers(cluster, since):
+    """Who has ordered faults since a time of the API, by the masters' audit logs."""
     lines = [line for path in glob.glob(cluster.path("master-*", "audit.log"))
              for line in pathlib.Path(path).read_text().split("\n")[:-1] if '"/troupe/chaos/strike"' in line]
-    return {json.loads(line)["user"]["username"] for line in lines}
+    return {e["user"]["username"] for e in map(json.loads, lines) if e["requestReceivedTimestamp"] > since}
 
 
 def test_what_is_refused_starts_nothing(cluster, admin, user):
@@ -79,7 +79,7 @@ def test_one_run_at_a_time_on_a_follower_as_its_user(cluster, admin, user):
     assert (summary["verdict"], summary["stopped"]) == ("held", True), summary
     assert "/proc/" not in summary["repeat"]
     until(lambda: not children(cluster), 30, "the child is reaped")
-    assert until(lambda: strikers(cluster), 30, "the audit records") == {ada.user}
+    assert until(lambda: strikers(cluster, summary["began"]), 30, "the audit records") == {ada.user}
 
 
 @pytest.mark.destructive
