@@ -77,7 +77,9 @@ std::string leaks::rise(const life& l, std::span<const mark> marks, resource r, 
     allowed += pod_allowance[r] * excess(merged(part).actors, part.front().actors);
   else if (r == descriptors)
     allowed += connections_;
-  const bool steady = std::ranges::adjacent_find(low, std::greater_equal{}) == low.end()
+  // Two steps and some noise are no trend: each part has a third of an even share at least.
+  auto rests = [grown](auto before, auto after) { return 12 * excess(after, before) < grown; };
+  const bool steady = std::ranges::adjacent_find(low, rests) == low.end()
                       && 3 * (low.back() - low[parts / 2]) >= grown;
   if (kept <= allowed || (by_trend && !steady))
     return {};
