@@ -16,6 +16,7 @@ namespace {
 
 constexpr std::size_t max_pipelined = 64U << 10;
 constexpr std::size_t source_ahead = 64U << 10; // of a pulled body, encoded but not sent
+constexpr std::size_t uncounted_bytes = 4U << 10; // of a request that is arriving
 constexpr duration linger_deadline = 2s;
 constexpr std::size_t streams_in_a_row = 16;
 
@@ -39,6 +40,12 @@ response plain_refusal(int code) {
           .fields = {{"Content-Type", "text/plain; charset=utf-8"}},
           .body = share(std::string{reason_phrase(code)} + "\n"),
           .source = {}};
+}
+
+response too_busy() {
+  auto out = plain_refusal(429);
+  out.fields.add("Retry-After", "1");
+  return out;
 }
 
 bool has_no_body(int code) { return code / 100 == 1 || code == 204 || code == 304; }
@@ -126,6 +133,7 @@ void connection::on_bytes(std::string_view bytes) {
   case phase::lingering: break;
   default: parser_.keep(bytes); break;
   }
+  count_arrived();
 }
 
 void connection::advance(parsed state) {
@@ -149,6 +157,7 @@ void connection::dispatch() {
   chunked_ = !parser_.is_http10();
   started_ = header_seen_ = false;
   auto asked = parser_.take();
+  uncount_arrived();
   asked.from = peer_;
   head_only_ = asked.method == "HEAD";
   gzip_wanted_ = accepts_gzip(asked.fields.get("Accept-Encoding"));
@@ -162,9 +171,7 @@ void connection::dispatch() {
                        [path](const auto& prefix) { return path.starts_with(prefix); }))
       || !take_room(asked)) {
     --core_.in_flight;
-    auto busy = plain_refusal(429);
-    busy.fields.add("Retry-After", "1");
-    begin_answer(std::move(busy), outbox::kind::whole);
+    begin_answer(too_busy(), outbox::kind::whole);
     return;
   }
   in_flight_ = true;
@@ -183,16 +190,59 @@ void connection::dispatch() {
 }
 
 void connection::refuse(parsed why) {
+  if (why == parsed::too_large)
+    refuse_with(failure_response({.reason = reason::too_large,
+                                  .message = "Request entity too large: limit is "
+                                             + std::to_string(core_.settings.max_body)}));
+  else
+    refuse_with(plain_refusal(why == parsed::header_too_large ? 431 : 400));
+}
+
+/// Of a request that is not whole.
+void connection::refuse_with(response answer) {
   keep_alive_ = false;
   chunked_ = true;
   head_only_ = gzip_wanted_ = false;
-  if (why == parsed::too_large)
-    begin_answer(failure_response({.reason = reason::too_large,
-                                   .message = "Request entity too large: limit is "
-                                              + std::to_string(core_.settings.max_body)}),
-                 outbox::kind::whole);
+  parser_.drop();
+  uncount_arrived();
+  begin_answer(std::move(answer), outbox::kind::whole);
+}
+
+std::size_t connection::client_of(std::string_view authorization) const {
+  return std::hash<std::string>{}(std::string{authorization}
+                                  + (peer_.who ? peer_.who->name : std::string{}));
+}
+
+/// After the parser was fed. Most requests come whole, or are too small to count.
+void connection::count_arrived() {
+  if (phase_ == phase::closed || parser_.held() <= uncounted_bytes)
+    return uncount_arrived();
+  if (arrival_ == 0)
+    arrival_ = core_.arriving.begin(
+      [&loop = part_.loop, weak = std::weak_ptr{self<connection>()}](arrivals::ticket which) {
+        boost::asio::post(loop, [weak, which] {
+          if (auto me = weak.lock(); me && me->arrival_ == which) {
+            me->give_up_arrived();
+            me->pump();
+          }
+        });
+      });
+  auto client =
+    parser_.header_done() ? std::optional{client_of(parser_.authorization())} : std::nullopt;
+  if (!core_.arriving.hold(arrival_, client, parser_.held()))
+    give_up_arrived();
+}
+
+void connection::uncount_arrived() {
+  if (arrival_ != 0)
+    core_.arriving.end(std::exchange(arrival_, 0));
+}
+
+void connection::give_up_arrived() {
+  if (phase_ == phase::reading)
+    refuse_with(too_busy());
   else
-    begin_answer(plain_refusal(why == parsed::header_too_large ? 431 : 400), outbox::kind::whole);
+    finish(false); // it was sent ahead, behind a request that is being answered
 }
 
 // -- out ----------------------------------------------------------------------------------------
@@ -221,8 +271,10 @@ void connection::flush() {
     return;
   auto box = box_;
   auto got = box->take();
-  if (got.in)
+  if (got.in) {
     inflow_.begin(std::move(got.in), parser_.take_rest());
+    uncount_arrived();
+  }
   if (got.head)
     begin_answer(std::move(*got.head), got.how);
   if (out().empty())
@@ -357,6 +409,7 @@ void connection::end_answer() {
     boost::asio::post(part_.loop, [me = self<connection>()] {
       if (me->phase_ == phase::reading) {
         me->advance(me->parser_.feed({}));
+        me->count_arrived();
         me->pump();
       }
     });
@@ -364,6 +417,8 @@ void connection::end_answer() {
 
 void connection::linger() {
   phase_ = phase::lingering;
+  parser_.drop();
+  uncount_arrived();
   over().end_output();
   set_deadline(linger_deadline);
 }
@@ -375,8 +430,7 @@ bool connection::take_room(const request& asked) {
   constexpr std::size_t of_all = 64U << 20U;
   if (asked.body.size() <= large)
     return true;
-  client_ = std::hash<std::string>{}(std::string{asked.fields.get("Authorization")}
-                                     + (peer_.who ? peer_.who->name : std::string{}));
+  client_ = client_of(asked.fields.get("Authorization"));
   const std::lock_guard lock{core_.mutex};
   std::size_t own = 0;
   std::size_t all = 0;
@@ -406,6 +460,7 @@ void connection::finish(bool in_order) {
     return;
   auto keep = shared_from_this();
   leave_flight();
+  uncount_arrived();
   source_ = nullptr;
   shut();
   part_.all.erase(self_);

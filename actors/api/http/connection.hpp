@@ -1,6 +1,7 @@
 // One connection of the HTTP server: a state machine on one event loop. Includes Asio.
 #pragma once
 
+#include "actors/api/http/arrivals.hpp"
 #include "actors/api/http/outbox.hpp"
 #include "actors/api/http/parser.hpp"
 #include "actors/kernel/links/asio/conversation.hpp"
@@ -23,6 +24,7 @@ struct core {
   std::mutex mutex;
   std::optional<pki::tls_context> tls; // under the mutex
   std::map<std::size_t, std::size_t> large_bodies; // likewise: bytes in flight, by client
+  arrivals arriving;
   std::atomic<bool> stopping{false};
   std::atomic<std::uint64_t> connections{0};
   std::atomic<std::uint64_t> accepted{0};
@@ -74,6 +76,11 @@ private:
   void advance(parsed state);
   void dispatch();
   void refuse(parsed why);
+  void refuse_with(response answer);
+  std::size_t client_of(std::string_view authorization) const;
+  void count_arrived();
+  void uncount_arrived();
+  void give_up_arrived();
 
   void flush();
   void flush_in_turn();
@@ -95,6 +102,7 @@ private:
   request_parser parser_;
   std::size_t client_ = 0; // in core::large_bodies
   std::size_t room_ = 0;   // bytes that its request counts there
+  arrivals::ticket arrival_ = 0; // 0: its parser holds too little to count
   body_source source_; // what follows in the answer under way
   std::shared_ptr<outbox> box_;
   inflow inflow_; // of a tunnel

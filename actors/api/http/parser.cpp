@@ -64,7 +64,7 @@ parsed feed_parser(Parser& parser, std::string& kept, std::string_view bytes) {
       break;
   }
   std::string rest{bytes.substr(used)};
-  kept = std::move(rest);
+  kept.swap(rest); // an assignment would keep the larger buffer
   return parser.is_done() ? parsed::complete : state;
 }
 
@@ -102,7 +102,9 @@ constexpr std::uint32_t answer_header_limit = 256U << 10;
 } // namespace
 
 struct request_parser::state {
-  beast::request_parser<beast::string_body> parser;
+  // Not string_body, which allocates all that Content-Length announces.
+  beast::request_parser<piecewise_body> parser;
+  std::size_t header_bytes = 0; // of memory, once it is parsed
   bool expectation_taken = false;
 };
 
@@ -119,14 +121,40 @@ parsed request_parser::feed(std::string_view bytes) {
     kept_.erase(0, blank(kept_)); // empty lines before a request are ignored (RFC 9112 2.2)
     if (kept_.empty())
       bytes.remove_prefix(blank(bytes));
-    if (bytes.empty() && kept_.empty())
+    if (bytes.empty() && kept_.empty()) {
+      drop();
       return parsed::need_more;
+    }
     at_ = std::make_unique<state>();
     at_->parser.eager(true);
     at_->parser.header_limit(static_cast<std::uint32_t>(limits_.header));
     at_->parser.body_limit(limits_.body);
   }
-  return feed_parser(at_->parser, kept_, bytes);
+  auto outcome = feed_parser(at_->parser, kept_, bytes);
+  if (outcome != parsed::need_more || !header_done())
+    return outcome;
+  constexpr std::size_t field_overhead = 96; // its node
+  if (at_->header_bytes == 0) {
+    at_->header_bytes = at_->parser.get().target().size();
+    for (const auto& field : at_->parser.get())
+      at_->header_bytes += field_overhead + field.name_string().size() + field.value().size();
+  }
+  // Beast waits without a limit for the end of a chunk's size line, and of the trailer.
+  return kept_.size() > limits_.header ? parsed::header_too_large : outcome;
+}
+
+std::size_t request_parser::held() const {
+  return kept_.capacity() + (at_ ? at_->header_bytes + at_->parser.get().body().capacity() : 0);
+}
+
+std::string_view request_parser::authorization() const {
+  auto value = at_->parser.get()[beast::field::authorization];
+  return {value.data(), value.size()};
+}
+
+void request_parser::drop() {
+  at_.reset();
+  std::string{}.swap(kept_);
 }
 
 bool request_parser::header_done() const { return at_ && at_->parser.is_header_done(); }

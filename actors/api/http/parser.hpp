@@ -39,6 +39,12 @@ public:
   /// A request has begun and is not complete.
   bool in_request() const { return at_ != nullptr || !kept_.empty(); }
   bool header_done() const;
+  /// About the memory, in bytes, of what has arrived and was not taken.
+  std::size_t held() const;
+  /// Requires header_done().
+  std::string_view authorization() const;
+  /// Forgets what has arrived.
+  void drop();
   /// The client waits for "100 Continue"; true once per request.
   bool take_expectation();
 
