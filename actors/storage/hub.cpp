@@ -2,6 +2,7 @@
 
 #include "actors/kernel/actor.hpp"
 #include "actors/storage/steady.hpp"
+#include "store/watch/history_budget.hpp"
 
 #include <deque>
 #include <map>
@@ -15,7 +16,7 @@ constexpr duration hub_revision_wait = 3s; // for a revision that has not come h
 constexpr duration abandoned_after = 90s; // nobody asked
 constexpr duration history_deadline = 30s;
 constexpr std::size_t history_page = 1000;
-constexpr std::size_t most_history_bytes = 128U << 20U; // that one watch may be behind
+constexpr duration history_patience = 2s;       // in the line for it, beyond hub_revision_wait
 constexpr std::uint64_t few_changes = 10;       // between two bookmarks: a quiet time
 constexpr std::size_t quiet_window = 1U << 20U; // bytes; what is older is read from the history
 
@@ -27,7 +28,6 @@ using hub_interface = watch_hub_actor::extend_with<hub_feed_actor>::extend<proto
 struct subscription {
   follow what;
   std::deque<store::watch_batch_ptr> ready;
-  std::size_t history_bytes = 0; // read into `ready` before it began
   kernel::promise<changes> asked;
   instant asked_at{};
   instant answer_by{};
@@ -43,6 +43,12 @@ struct waiting_follow {
   instant deadline{};
 };
 
+/// The watches of one account read the history in turn, so they take one of the reader's threads.
+struct history_line {
+  bool busy = false;
+  std::deque<waiting_follow> waiting;
+};
+
 struct hub_state {
   hub_state() = default;
   hub_dependencies with;
@@ -50,6 +56,8 @@ struct hub_state {
   std::map<std::uint64_t, subscription_ptr> subscriptions;
   std::vector<waiting_follow> early;           // their revision has not come yet
   std::map<std::string, std::size_t> followed; // by how many subscriptions
+  store::history_budget history;
+  std::map<std::string, history_line> lines; // by account
   std::uint64_t next = 1;
   instant next_bookmarks{};
   revision at_last_bookmarks{};
@@ -134,46 +142,68 @@ void perform(hub_pointer self, store::watch_plan plan) {
       serve(self, id, *found->second, false);
 }
 
-/// Reads what is older than the window, then tries again behind it.
-void read_history(hub_pointer self, std::uint64_t id, kernel::promise<followed> to,
-                  instant deadline) {
-  self->ask(self->state.with.replica, get_history{}, 5s).then([=](result<history_of> h) mutable {
-    auto found = self->state.subscriptions.find(id);
-    if (found == self->state.subscriptions.end())
-      return;
-    if (!h) {
-      forget(self, id);
-      return to.answer(std::move(h).error());
-    }
-    auto sub = found->second;
+void refuse_follow(hub_pointer self, waiting_follow& w, failure why) {
+  forget(self, w.id);
+  w.to.answer(std::move(why));
+}
+
+/// Keeps a page of the history for the watch, and tries again behind it.
+void take_history(hub_pointer self, const std::string& account, waiting_follow& w,
+                  result<store::history_changes> page) {
+  auto found = self->state.subscriptions.find(w.id);
+  if (found == self->state.subscriptions.end())
+    return;
+  if (!page)
+    return refuse_follow(self, w, std::move(page).error());
+  auto sub = found->second;
+  auto batch = std::make_shared<store::watch_batch>();
+  for (auto& c : page->changes)
+    if (!sub->what.exact || c->key() == sub->what.prefix)
+      batch->changes.push_back(std::move(c));
+  if (!self->state.history.charge(account, batch->changes))
+    return refuse_follow(
+      self, w, {.reason = reason::expired, .message = "too much has changed since; list again"});
+  if (!batch->changes.empty())
+    sub->ready.push_back(std::move(batch));
+  sub->what.after = page->upto;
+  begin(self, w.id, w.to, w.deadline);
+}
+
+/// A watch that needs another page keeps its turn; else the next one has it.
+void history_came(hub_pointer self, const std::string& account, waiting_follow w,
+                  result<store::history_changes> page) {
+  auto& line = self->state.lines.at(account);
+  line.busy = false;
+  take_history(self, account, w, std::move(page));
+  while (!line.busy && !line.waiting.empty()) {
+    auto next = std::move(line.waiting.front());
+    line.waiting.pop_front();
+    if (steady(self) > next.deadline + history_patience)
+      refuse_follow(
+        self, next,
+        {.reason = reason::expired, .message = "too many watches start far back; list again"});
+    else if (self->state.subscriptions.contains(next.id))
+      begin(self, next.id, std::move(next.to), next.deadline);
+  }
+  if (!line.busy)
+    self->state.lines.erase(account);
+}
+
+/// Reads what is older than the window.
+void read_history(hub_pointer self, const follow& what, waiting_follow w) {
+  auto account = store::history_budget::account_of(what.prefix);
+  auto& line = self->state.lines[account];
+  if (std::exchange(line.busy, true))
+    return line.waiting.push_back(std::move(w));
+  self->ask(self->state.with.replica, get_history{}, 5s).then([=](const result<history_of>& h) {
+    if (!h)
+      return history_came(self, account, w, h.error());
     kernel::run(
       *self, *self->state.with.reader,
-      [past = h->of, after = *sub->what.after, prefix = sub->what.prefix] {
-        return past->since(after, prefix, history_page);
-      },
+      [past = h->of, what] { return past->since(*what.after, what.prefix, history_page); },
       history_deadline)
-      .then([=](result<store::history_changes> r) mutable {
-        if (!self->state.subscriptions.contains(id))
-          return;
-        if (!r) {
-          forget(self, id);
-          return to.answer(std::move(r).error());
-        }
-        auto batch = std::make_shared<store::watch_batch>();
-        for (auto& c : r->changes)
-          if (!sub->what.exact || c->key() == sub->what.prefix) {
-            sub->history_bytes += store::size_of(*c);
-            batch->changes.push_back(std::move(c));
-          }
-        if (sub->history_bytes > most_history_bytes) {
-          forget(self, id);
-          return to.answer(failure{.reason = reason::expired,
-                                   .message = "too much has changed since; list again"});
-        }
-        if (!batch->changes.empty())
-          sub->ready.push_back(std::move(batch));
-        sub->what.after = r->upto;
-        begin(self, id, to, deadline);
+      .then([=](result<store::history_changes> page) {
+        history_came(self, account, w, std::move(page));
       });
   });
 }
@@ -198,7 +228,8 @@ void begin(hub_pointer self, std::uint64_t id, kernel::promise<followed> to, ins
   case store::watch_start::live:
     to.answer(followed{id, *sub->since});
     return perform(self, std::move(answer.plan));
-  case store::watch_start::read_history: return read_history(self, id, to, deadline);
+  case store::watch_start::read_history:
+    return read_history(self, sub->what, {id, std::move(to), deadline});
   case store::watch_start::not_yet: s.early.push_back({id, std::move(to), deadline}); return;
   case store::watch_start::expired: to.answer(expired(*sub->what.after)); forget(self, id);
   }
@@ -240,6 +271,7 @@ void look_around(hub_pointer self) {
   if (!self->state.hub)
     introduce(self);
   retry_early(self);
+  self->state.history.tidy();
   if (self->state.hub && now >= self->state.next_bookmarks) {
     self->state.next_bookmarks = now + bookmark_every;
     perform(self, self->state.hub->bookmarks());

@@ -13,10 +13,10 @@ shared_bytes encoded_events::get(const api::event& e, const pipeline::watch_plan
   using kind = api::event::kind;
   auto make = [&] {
     ++made_;
-    return share(pipeline::encode_event(e, form, now, headers));
+    return pipeline::encode_event(e, form, now, headers);
   };
   if (e.what == kind::error || e.what == kind::bookmark || !e.of)
-    return make(); // of one watch alone
+    return share(make()); // of one watch alone
   auto table = form.answer.transform == api::wanted::transform::table;
   key which{
     .body = e.of->body->data(),
@@ -28,22 +28,25 @@ shared_bytes encoded_events::get(const api::event& e, const pipeline::watch_plan
     .headers = headers && table,
     .second =
       table ? std::chrono::duration_cast<std::chrono::seconds>(now.time_since_epoch()).count() : 0};
-  if (auto found = known_.find(which); found != known_.end())
-    return found->second.text;
-  auto text = make();
-  bytes_ += text->size();
-  oldest_first_.push_back(which);
-  known_.emplace(which, entry{.text = text, .object = e.of, .held = form.held});
-  make_room();
-  return text;
+  auto& known = known_[which];
+  auto out = known.lock();
+  if (!out) {
+    known = out = std::make_shared<const entry>(entry{make(), e.of, form.held});
+    bytes_ += out->text.size();
+    oldest_first_.push_back(out);
+    make_room();
+  }
+  return {out, out->text};
 }
 
 void encoded_events::make_room() {
   while (oldest_first_.size() > most_known || (bytes_ > most_bytes && oldest_first_.size() > 1)) {
-    auto oldest = known_.find(oldest_first_.front());
-    bytes_ -= oldest->second.text->size();
-    known_.erase(oldest);
+    bytes_ -= oldest_first_.front()->text.size();
     oldest_first_.pop_front();
+  }
+  if (known_.size() > most_known + 2 * swept_at_) {
+    std::erase_if(known_, [](const auto& one) { return one.second.expired(); });
+    swept_at_ = known_.size();
   }
 }
 

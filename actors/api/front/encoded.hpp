@@ -36,15 +36,17 @@ private:
     }
   };
   struct entry {
-    shared_bytes text;
+    std::string text;
     api::object_ptr object; // these keep the key's addresses from meaning something else
     schema::catalog_ptr held;
   };
   void make_room();
 
-  std::unordered_map<key, entry, hash> known_;
-  std::deque<key> oldest_first_;
-  std::size_t bytes_ = 0;
+  /// Also those that only connections hold: watches that are not read share their events.
+  std::unordered_map<key, std::weak_ptr<const entry>, hash> known_;
+  std::deque<std::shared_ptr<const entry>> oldest_first_; // kept for watches that come later
+  std::size_t bytes_ = 0;                                 // of these
+  std::size_t swept_at_ = 0; // the size of known_ when it had nothing that is gone
   std::uint64_t made_ = 0;
 };
 

@@ -72,3 +72,16 @@ TEST_CASE("api edge: encoded events are forgotten, oldest first") {
   all.get(first, json, {}, true);
   CHECK(all.made() == made + 1);
 }
+
+TEST_CASE("api edge: an encoded event that a connection still holds is not made again") {
+  auto kinds = schema::built_in();
+  pipeline::watch_plan json;
+  json.held = kinds;
+  json.of = kinds->find("", "v1", "configmaps");
+  front::encoded_events all;
+  auto first = event("first", 1);
+  auto unread = all.get(first, json, {}, true);
+  for (std::uint64_t i = 2; i < 6000; ++i)
+    all.get(event("next", i), json, {}, true);
+  CHECK(all.get(first, json, {}, true) == unread);
+}
