@@ -3,10 +3,11 @@
 #include "actors/api/aggregation/condition.hpp"
 #include "actors/api/aggregation/described.hpp"
 #include "actors/api/aggregation/merge.hpp"
-#include "actors/api/pipeline/context.hpp"
+#include "actors/api/pipeline/keys.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "actors/kernel/actor.hpp"
 #include "config/base/contained.hpp"
+#include "config/schema/checked.hpp"
 
 namespace troupe::aggregation {
 namespace {
@@ -169,7 +170,7 @@ void write_if_leading(pointer self, const api::request& what) {
 
 void look_at_service(pointer self, const store::record& record, service& one,
                      const store::view& view) {
-  const auto object = pipeline::read_tree(record.value);
+  const auto object = schema::checked_tree(record.value);
   availability now{true, "Local", "Local APIServices are always available"};
   if (const auto& spec = rules::member(object, "spec"); is_remote(spec))
     now = follow_remote(self, one, spec, view);

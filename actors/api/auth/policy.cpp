@@ -1,6 +1,7 @@
 #include "actors/api/auth/policy.hpp"
 
 #include "config/base/contained.hpp"
+#include "config/schema/checked.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -101,7 +102,7 @@ void policy::put(const store::record_ptr& record) {
       return;
     known = {record, {}};
     digested(record->key, [&] {
-      known.list = read_rules(json::parse(record->value).value("rules", json::array()));
+      known.list = read_rules(schema::checked_tree(record->value).value("rules", json::array()));
     });
   } else if (is_binding(record->key)) {
     auto& known = bindings_[std::string{record->key}];
@@ -136,9 +137,7 @@ void policy::unlist(const binding& b) {
 
 policy::binding policy::read_binding(const store::record& record) {
   binding out;
-  auto tree = json::parse(record.value, nullptr, false);
-  if (!tree.is_object())
-    return out;
+  const auto tree = schema::checked_tree(record.value);
   const auto meta = tree.value("metadata", json::object());
   const auto ref = tree.value("roleRef", json::object());
   out.ns = text_in(meta, "namespace");

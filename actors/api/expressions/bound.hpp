@@ -16,14 +16,19 @@ struct policy {
   rules::policy_programs programs;
   std::shared_ptr<const param_kind> params; // null: it takes none
   bool fails_open = false;
+  std::string unreadable{}; // why it cannot be evaluated; empty: it can
 };
 
 struct binding {
   std::string name;
-  std::string policy_name;
+  std::string policy_name; // empty: unknown, so it may be of any
   json spec;
   matching::criteria about;
+  std::string unreadable{}; // likewise
 };
+
+policy read_policy(const json& object);
+binding read_binding(const json& object);
 
 struct meeting {
   const policy& of;
@@ -39,9 +44,9 @@ public:
   explicit bound_policies(const std::string& sort);
 
   /// By the names of policies, then of bindings, until one fails; so does a binding whose
-  /// parameters cannot be had, unless its policy fails open.
-  result<void> each(const admission& a,
-                    const std::function<result<void>(const meeting&)>& act) const;
+  /// parameters cannot be had, or that cannot be read or whose policy cannot, unless its policy
+  /// fails open.
+  result<void> each(admission& a, const std::function<result<void>(const meeting&)>& act) const;
 
 private:
   matching::kept<policy> policies_;

@@ -32,6 +32,38 @@ api::label_selector read_selector(const json& of) {
   return of.is_object() ? api::label_selector_of(of).value_or({}) : api::label_selector{};
 }
 
+bool has_only_texts(const json& all) {
+  return std::all_of(all.begin(), all.end(), [](const json& one) { return one.is_string(); });
+}
+
+rule widest_rule(const json& of) {
+  auto texts = [&](const char* key, const char* everything) {
+    const auto& all = member(of, key);
+    return all.is_array() && !all.empty() && has_only_texts(all)
+             ? all.get<std::vector<std::string>>()
+             : std::vector<std::string>{everything};
+  };
+  return {.operations = texts("operations", "*"),
+          .groups = texts("apiGroups", "*"),
+          .versions = texts("apiVersions", "*"),
+          .resources = texts("resources", "*/*"),
+          .names = {},
+          .scope = rules::text_of(of, "scope")};
+}
+
+api::label_selector widest_selector(const json& of) try {
+  const auto& terms = member(of, "matchExpressions");
+  auto sound = has_only_texts(member(of, "matchLabels"))
+               && std::all_of(terms.begin(), terms.end(), [](const json& term) {
+                    const auto& values = member(term, "values");
+                    return member(term, "key").is_string()
+                           && (values.is_null() || (values.is_array() && has_only_texts(values)));
+                  });
+  return sound ? read_selector(of) : api::label_selector{};
+} catch (const std::exception&) {
+  return {};
+}
+
 bool covers(std::string_view pattern, std::string_view word) {
   return pattern == "*" || pattern == word;
 }
@@ -104,6 +136,19 @@ criteria read_criteria(const json& of) {
           .objects = read_selector(member(of, "objectSelector"))};
 }
 
+criteria widest_criteria(const json& of) {
+  criteria out{.rules = {},
+               .excluded = {},
+               .all_without_rules = true,
+               .namespaces = widest_selector(member(of, "namespaceSelector")),
+               .objects = widest_selector(member(of, "objectSelector"))};
+  if (const auto& all = member(of, of.contains("rules") ? "rules" : "resourceRules");
+      all.is_array())
+    for (const auto& one : all)
+      out.rules.push_back(widest_rule(one));
+  return out;
+}
+
 const schema::resource* match(const criteria& by, const admission& a) {
   const auto* as =
     by.rules.empty() && by.all_without_rules ? &a.of : first_match(by.rules, by.equivalent, a);
@@ -115,5 +160,9 @@ const schema::resource* match(const criteria& by, const admission& a) {
 }
 
 bool is_exempt(const admission& a) { return a.of.group == "admissionregistration.k8s.io"; }
+
+bool is_own_event(const admission& a) {
+  return a.of.plural == "events" && a.request.fence.has_value();
+}
 
 } // namespace troupe::matching

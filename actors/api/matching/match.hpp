@@ -27,6 +27,9 @@ struct criteria {
 /// Of a webhook (`rules`) or a MatchResources (`resourceRules`, `excludeResourceRules`). A selector
 /// that is absent or broken selects everything.
 criteria read_criteria(const nlohmann::json& of);
+/// Of one that cannot be read: all that it may have meant. A part that is damaged matches
+/// everything.
+criteria widest_criteria(const nlohmann::json& of);
 
 /// The version of the resource in which the request is wanted: `&a.of`, or an equivalent one.
 /// Null: the request is not meant.
@@ -35,5 +38,9 @@ const schema::resource* match(const criteria& by, const pipeline::admission& a);
 /// Whether the request is about a configuration of webhooks or policies. None of them judges these:
 /// a broken one can always be mended.
 bool is_exempt(const pipeline::admission& a);
+
+/// Whether the master writes an Event. An object that cannot be read does not refuse these: one of
+/// them says so.
+bool is_own_event(const pipeline::admission& a);
 
 } // namespace troupe::matching

@@ -2,6 +2,7 @@
 
 #include "actors/api/pipeline/keys.hpp"
 #include "config/base/contained.hpp"
+#include "config/schema/checked.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -39,10 +40,8 @@ served_kinds::served_kinds(schema::catalog_ptr built_in) : built_in_(std::move(b
 
 served_kinds::known served_kinds::read(const store::record& record, const known* before) const {
   known out{.modified = record.modified, .state = {}, .made = nullptr};
-  auto crd = json::parse(record.value, nullptr, false);
-  if (!crd.is_object())
-    return out;
   digested(record.key, [&] {
+    const auto crd = schema::checked_tree(record.value);
     out.state = state_of(crd);
     if (before && before->state == out.state)
       out.made = before->made;

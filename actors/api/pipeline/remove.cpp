@@ -138,6 +138,17 @@ result<void> mark_namespace(const context& c, json& tree) {
   return {};
 }
 
+/// A configuration of admission whose bytes are no object refuses every other write: it must be
+/// possible to delete it.
+result<found> fetch_doomed(const context& c) {
+  auto out = fetch(c, c.request.ns, c.request.name);
+  if (out || out.error().reason != reason::internal || c.of.group != "admissionregistration.k8s.io")
+    return out;
+  json tree{{"apiVersion", c.of.api_version()}, {"kind", c.of.kind}};
+  tree["metadata"]["name"] = c.request.name;
+  return found{c.view.get(c.key_in(c.request.ns, c.request.name)), std::move(tree), {}};
+}
+
 } // namespace
 
 result<removal> plan_removal(context& c, const found& old, const api::options& o,
@@ -181,7 +192,7 @@ result<removal> plan_removal(context& c, const found& old, const api::options& o
 
 result<step> remove_object(context& c) {
   const auto& options = c.request.options;
-  OR_RETURN(auto old, fetch(c, c.request.ns, c.request.name));
+  OR_RETURN(auto old, fetch_doomed(c));
   object_write w{.before = old.version(),
                  .client_version = options.precondition_version.has_value()};
   OR_RETURN(auto plan, plan_removal(c, old, options, w.what));

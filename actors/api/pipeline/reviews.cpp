@@ -1,4 +1,5 @@
 // Questions of access: who am I, may I, may somebody, what may I.
+#include "actors/api/auth/pages.hpp"
 #include "actors/api/pipeline/access.hpp"
 #include "actors/api/pipeline/body.hpp"
 #include "actors/api/pipeline/virtual_kinds.hpp"
@@ -101,7 +102,13 @@ result<step> review_access(context& c) {
   CHECK_RETURN(check_access(c, spec));
   auto self = c.of.plural == "selfsubjectaccessreviews";
   auto who = self ? c.request.from : user_in(spec);
-  auto said = authz::decide(asked_in(spec, who), c.view, *policy_of(c.env, c.view));
+  const auto asked = asked_in(spec, who);
+  const auto roles = policy_of(c.env, c.view);
+  auto said = authz::decide(asked, c.view, *roles);
+  if (const auto* page = said.allowed ? authz::guarded_page_at(asked.path) : nullptr)
+    if (auto may = authz::check_guarded_page(*page, asked, authz::rules_of(who, "", *roles).list);
+        !may)
+      said = {.allowed = false, .reason = may.error().message};
   tree["status"] = {{"allowed", said.allowed}};
   if (!said.reason.empty())
     tree["status"]["reason"] = said.reason;

@@ -44,6 +44,24 @@ std::vector<hook> read_hooks(const json& configuration) {
   return out;
 }
 
+std::vector<hook> unreadable_hooks(const json& remains, const std::string& name,
+                                   const std::string& trouble) {
+  const json one_unknown(1, json{});
+  const auto& all = member(remains, "webhooks");
+  std::vector<hook> out;
+  for (const auto& one : all.is_array() ? all : one_unknown)
+    out.push_back({.configuration = name,
+                   .name = text_of(one, "name"),
+                   .id = {},
+                   .about = matching::widest_criteria(one),
+                   .server = nullptr,
+                   .review_version = {},
+                   .mutates = text_of(remains, "kind").starts_with("Mutating"),
+                   .fails_open = member(one, "failurePolicy") == "Ignore",
+                   .unreadable = trouble});
+  return out;
+}
+
 result<pipeline::question> question_for(const hook& h, const pipeline::admission& a,
                                         const schema::resource& as) {
   auto request = matching::request_of(a, as);

@@ -22,10 +22,14 @@ struct hook {
   bool fails_open = false;   // failurePolicy Ignore
   bool reinvoked = false;    // reinvocationPolicy IfNeeded
   bool side_effects = false; // also in a dry run
+  std::string unreadable{};  // why it cannot be called; empty: it can
 };
 
 /// Those of a Mutating- or ValidatingWebhookConfiguration, in its order.
 std::vector<hook> read_hooks(const json& configuration);
+/// What stands in for those of a configuration that cannot be read (matching::kept).
+std::vector<hook> unreadable_hooks(const json& remains, const std::string& name,
+                                   const std::string& trouble);
 
 /// The AdmissionReview, with the objects in version `as`. Fails with bad_request for a dry run that
 /// would have side effects.

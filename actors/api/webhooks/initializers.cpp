@@ -18,6 +18,7 @@ using rules::member;
 struct initializer {
   std::string name;
   matching::criteria about;
+  std::string unreadable{}; // why it is not known who is meant; empty: it is
 };
 using configurations = matching::kept<std::vector<initializer>>;
 
@@ -28,6 +29,16 @@ std::vector<initializer> read_initializers(const json& configuration) {
     for (auto& rule : out.back().about.rules)
       rule.operations = {"CREATE"};
   }
+  return out;
+}
+
+std::vector<initializer> unreadable_initializers(const json& remains, const std::string&,
+                                                 const std::string& trouble) {
+  const json one_unknown(1, json{});
+  const auto& all = member(remains, "initializers");
+  std::vector<initializer> out;
+  for (const auto& one : all.is_array() ? all : one_unknown)
+    out.push_back({rules::text_of(one, "name"), matching::widest_criteria(one), trouble});
   return out;
 }
 
@@ -43,7 +54,7 @@ result<void> may_initialize(const admission& a) {
   return authz::refused(asked);
 }
 
-void add_pending(const configurations& known, admission& a) {
+result<void> add_pending(const configurations& known, admission& a) {
   const auto& notes = member(member(*a.object, "metadata"), "annotations");
   json pending;
   for (const auto& configuration : known.in(a.view))
@@ -51,11 +62,16 @@ void add_pending(const configurations& known, admission& a) {
       const json entry{{"name", one.name}};
       auto wanted = member(notes, "initializer.kubernetes.io/" + one.name) == "true"
                     || matching::match(one.about, a);
-      if (wanted && std::find(pending.begin(), pending.end(), entry) == pending.end())
+      if (!wanted || (!one.unreadable.empty() && matching::is_own_event(a)))
+        continue;
+      if (!one.unreadable.empty())
+        return failure{.message = "Internal error occurred: " + one.unreadable};
+      if (std::find(pending.begin(), pending.end(), entry) == pending.end())
         pending.push_back(entry);
     }
   if (!pending.empty() && !(a.of.plural == "pods" && notes.contains("kubernetes.io/config.mirror")))
     (*a.object)["metadata"]["initializers"]["pending"] = std::move(pending);
+  return {};
 }
 
 result<void> check_progress(const admission& a) {
@@ -82,9 +98,7 @@ result<void> admit(const configurations& known, admission& a) {
   if (a.again || !a.object || !a.request.subresource.empty() || a.of.plural == "bindings")
     return {};
   if (state_of(*a.object).is_null() && (!a.old || state_of(*a.old).is_null())) {
-    if (!a.old && !matching::is_exempt(a))
-      add_pending(known, a);
-    return {};
+    return !a.old && !matching::is_exempt(a) ? add_pending(known, a) : result<void>{};
   }
   CHECK_RETURN(may_initialize(a));
   CHECK_RETURN(check_progress(a));
@@ -102,7 +116,7 @@ namespace troupe::admission {
 pipeline::admission_plugin pending_initializers() {
   const initializers::configurations known{
     pipeline::prefix_of("admissionregistration.k8s.io", "initializerconfigurations"),
-    initializers::read_initializers};
+    initializers::read_initializers, initializers::unreadable_initializers};
   return {.name = "Initializers",
           .mutate = [known](pipeline::admission& a) { return initializers::admit(known, a); }};
 }

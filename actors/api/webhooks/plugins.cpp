@@ -106,7 +106,11 @@ result<void> admit(const configurations& known, admission& a) {
     for (const auto& h : *configuration) {
       auto index = count++;
       OR_RETURN(const auto* as, wanted_by(h, a));
-      if (as && h.mutates) {
+      if (as && !h.unreadable.empty()) {
+        if (!h.fails_open && !matching::is_own_event(a))
+          return failure{.message = "Internal error occurred: " + h.unreadable};
+        a.notes.emplace_back(note_key("failed-open.", {h, *as, index}, a), h.name);
+      } else if (as && h.mutates) {
         CHECK_RETURN(consult({turn{h, *as, index}}, a));
         if (h.reinvoked)
           pipeline::note_invoked(a, h.id);
@@ -119,7 +123,7 @@ result<void> admit(const configurations& known, admission& a) {
 
 pipeline::admission_act act_on(std::string_view plural) {
   const configurations known{pipeline::prefix_of("admissionregistration.k8s.io", plural),
-                             read_hooks};
+                             read_hooks, unreadable_hooks};
   return [known](admission& a) { return admit(known, a); };
 }
 

@@ -6,6 +6,7 @@
 #include "actors/api/worker/state.hpp"
 #include "config/base/contained.hpp"
 #include "config/bootstrap/flow.hpp"
+#include "config/schema/checked.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -51,7 +52,7 @@ void configure(fairness::dispatcher& d, const objects& all) {
 void put(objects& to, const store::record& record) {
   const std::string key{record.key};
   to.erase(key);
-  digested(key, [&] { to.emplace(key, read_flow_object(nlohmann::json::parse(record.value))); });
+  digested(key, [&] { to.emplace(key, read_flow_object(schema::checked_tree(record.value))); });
 }
 
 std::uint32_t seats_of(const api::request& r, const store::view& view) {

@@ -1,9 +1,11 @@
 #include "actors/main/master/control_plane.hpp"
 
 #include "actors/api/auth/authorize.hpp"
+#include "actors/api/policy/inspection.hpp"
 #include "actors/api/policy/keeper.hpp"
 #include "actors/controllers/controllers.hpp"
 #include "actors/controllers/node_health/watcher.hpp"
+#include "actors/controllers/shell/reconciler.hpp"
 #include "actors/controllers/volumes/kinds.hpp"
 #include "actors/kernel/actor.hpp"
 #include "actors/main/master/bootstrap.hpp"
@@ -31,6 +33,15 @@ kernel::tree leader_tree(const control_plane_dependencies& with, control::warm& 
      .spawn = [bootstrap](const kernel::place& at) { return spawn_bootstrap(at, bootstrap); }},
     {.name = "policy",
      .spawn = [api](const kernel::place& at) { return policy::spawn_keeper(at, api); }}};
+  control::reconciler_settings inspects{.what = policy::inspection(),
+                                        .informers = {},
+                                        .api = api,
+                                        .user = authz::internal_user("controllers")};
+  for (const auto& of : inspects.what.reads)
+    inspects.informers.emplace(of, informers.of(of));
+  out.children.push_back({.name = inspects.what.name, .spawn = [inspects](const kernel::place& at) {
+                            return control::spawn_reconciler(at.with_mailbox(8192), inspects);
+                          }});
   control::add_controllers(out, informers,
                            {.settings = std::make_shared<const settings::master>(set),
                             .chosen = with.controllers,

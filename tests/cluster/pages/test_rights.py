@@ -76,6 +76,25 @@ def test_each_page_asks_for_what_it_is_worth_and_is_audited(cluster, admin, tena
     assert (unrecorded, wrong) == (set(), [])
 
 
+def test_an_access_review_says_what_the_gate_does(user):
+    reviews = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
+    for rules in ([urls("get", "*")], [urls("*", "*")], [urls("get", "/troupe/*")], [urls("post", "/troupe/*")]):
+        client = user(rules, cluster_wide=True)
+        for method, target, *_ in (row for row in PAGES if row[2] != ANYBODY):
+            asked = {"verb": method.lower(), "path": target.partition("?")[0]}
+            said = client.post(reviews, {"spec": {"nonResourceAttributes": asked}}).ok()["status"]["allowed"]
+            assert said == (client.request(method, target).status != 403), (rules, asked)
+
+
+def test_the_trace_finds_an_impersonation_by_either_user(cluster, admin, user):
+    mark = uuid.uuid4().hex
+    proxy = user([{"verbs": ["impersonate"], "apiGroups": [""], "resources": ["users"]}], cluster_wide=True)
+    proxy.get("/version", headers={"Impersonate-User": f"a-{mark[:4]}"})
+    admin.get("/version", headers={"Impersonate-User": mark})
+    for name, shown in ((mark, f"as {mark}"), (proxy.user, f"{proxy.user} as "[:64])):
+        assert shown in cluster.troupe("trace", "--user", name, "-o", "json")
+
+
 def test_a_backup_user_needs_a_rule_that_names_the_snapshot_or_may_list_everything(user):
     everything = {"verbs": ["list"], "apiGroups": ["*"], "resources": ["*"]}
     for rules in ([urls("get", "/troupe/snapshot")], [urls("get", "*"), everything]):

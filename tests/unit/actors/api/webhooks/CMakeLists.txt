@@ -1,1 +1,1 @@
-troupe_test(unit_actors_api_webhooks SOURCES webhooks_test.cpp USES api_admission api_routes)
+troupe_test(unit_actors_api_webhooks SOURCES webhooks_test.cpp unreadable_test.cpp USES api_admission api_routes)

@@ -1,5 +1,4 @@
 // What throws costs one request or one object; the worker serves on.
-#include "actors/api/matching/kept.hpp"
 #include "versions_world.hpp"
 
 #include <new>
@@ -49,21 +48,6 @@ TEST_CASE("contained: stored objects that cannot be read cost nobody else anythi
   m.actors.advance(1s);
   CHECK(m.get("/api/v1/namespaces").code == 200);
   CHECK(m.get("/apis/example.com/v1/odd").code == 404);
-}
-
-TEST_CASE("contained: a webhook or a policy that cannot be read is left out, and read once") {
-  static int reads = 0;
-  const matching::kept<int> numbers{"/n/", [](const nlohmann::json& tree) {
-                                      ++reads;
-                                      return tree.at("n").get<int>();
-                                    }};
-  support::api_world w;
-  store_raw(w, "/n/a", R"({"n":"one"})");
-  store_raw(w, "/n/b", R"({"n":2})");
-  CHECK(numbers.in(*w.store.view()).size() == 1);
-  store_raw(w, "/n/c", R"({"n":3})");
-  CHECK(*numbers.in(*w.store.view()).front() == 2);
-  CHECK(reads == 3);
 }
 
 } // namespace
