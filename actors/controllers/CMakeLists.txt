@@ -33,7 +33,7 @@ troupe_module(controllers_volumes
 # The shell: who acts on it.
 troupe_module(actors_controllers_shell
   SOURCES shell/cache.cpp shell/work_queue.cpp shell/requests.cpp shell/questions.cpp shell/recount.cpp shell/reconciler.cpp
-          shell/outbox.cpp shell/backlog.cpp shell/set_aside.cpp shell/subject.cpp
+          shell/outbox.cpp shell/backlog.cpp shell/set_aside.cpp shell/subject.cpp shell/performing.cpp shell/quota_waits.cpp shell/guard.cpp
           node_ipam/register.cpp
           replica_set/register.cpp deployment/register.cpp endpoints/register.cpp
           stateful_set/register.cpp daemon_set/register.cpp job/register.cpp cron_job/register.cpp config_roll/register.cpp

@@ -1,6 +1,7 @@
 #include "actors/controllers/controllers.hpp"
 
 #include "actors/controllers/recorder.hpp"
+#include "actors/controllers/shell/quota_waits.hpp"
 #include "actors/controllers/shell/reconciler.hpp"
 #include "config/settings/master.hpp"
 
@@ -77,6 +78,8 @@ void add_controllers(kernel::tree& to, warm& informers, const dependencies& with
     auto what = r.make(with);
     for (const auto& read : what.reads)
       own.informers.emplace(read, informers.of(read));
+    if (!what.actor) // the reconciler listens while a quota refuses its writes
+      own.informers.emplace(resource_quotas, informers.of(resource_quotas));
     to.children.push_back({.name = what.name, .spawn = [&r, own](const kernel::place& at) {
                              return start(at, r, own);
                            }});

@@ -2,6 +2,7 @@
 
 #include "actors/client/steady.hpp"
 #include "actors/controllers/event_ttl/due.hpp"
+#include "actors/controllers/shell/guard.hpp"
 #include "actors/controllers/shell/requests.hpp"
 #include "actors/kernel/actor.hpp"
 
@@ -21,6 +22,8 @@ struct ender_state {
   revision seen{};      // of the watch; 0: everything anew
   bool listing = false; // what comes was written before
   std::size_t under_way = 0;
+  control::aside_book
+    aside; // by namespace/name; only logged, since an Event about one would be next
 };
 using pointer = kernel::self_ptr<ender_actor, ender_state>;
 
@@ -37,7 +40,10 @@ void retry(pointer self, bool from_start) {
 /// Its whole time from now on for what is written now; for the rest what is left of it.
 void note(pointer self, const api::object& event) {
   auto& s = self->state;
-  auto age = s.listing ? std::clamp<duration>(self->now() - written(event), 0s, s.with.ttl) : 0s;
+  duration age{}; // also of one whose times cannot be read
+  if (s.listing)
+    (void)control::thrown_by(
+      [&] { age = std::clamp<duration>(self->now() - written(event), 0s, s.with.ttl); });
   s.due.note(event.meta, steady(self) + s.with.ttl - age);
 }
 
@@ -104,12 +110,18 @@ void ended(pointer self, const control::remove& what, const result<client::calle
   auto& s = self->state;
   --s.under_way;
   auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
-  if (failed && failed->reason != reason::not_found && failed->reason != reason::conflict) {
+  auto id = "deleting the Event " + what.at.ns + '/' + what.at.name;
+  auto lasting = failed && control::is_lasting(*failed);
+  if (lasting)
+    s.aside.note(id, events, nullptr, failed->message);
+  if (!failed || failed->reason == reason::not_found || failed->reason == reason::conflict) {
+    s.aside.end(id, nullptr);
+  } else {
     api::metadata again;
     again.ns = what.at.ns;
     again.name = what.at.name;
     again.version = what.at.version.value_or(revision{});
-    s.due.note(again, steady(self) + pause);
+    s.due.note(again, steady(self) + (lasting ? control::guard::rest : pause));
   }
   end_some(self);
 }
@@ -129,6 +141,7 @@ void end_some(pointer self) {
 }
 
 ender_actor::behavior_type behave(pointer self, ender_settings with) {
+  self->state.aside = control::aside_book{self->path()};
   self->state.with = std::move(with);
   if (self->state.with.ttl > 0s) { // 0: they stay
     open(self);

@@ -1,6 +1,8 @@
 // The actor that asks what each open StorageVersionMigration wants asked.
+#include "actors/client/steady.hpp"
 #include "actors/controllers/migration/run.hpp"
 #include "actors/controllers/registrations.hpp"
+#include "actors/controllers/shell/guard.hpp"
 #include "actors/kernel/actor.hpp"
 
 namespace troupe::migration {
@@ -12,16 +14,19 @@ struct tick {
 using migrator_actor = client::informed_actor::extend<proto::tell<tick>>;
 
 struct running {
-  run core;
+  api::object_ptr of;
+  std::optional<run> core{}; // nothing: it has not begun, or it threw and will begin again
   std::vector<api::response> answers{};
   std::size_t under_way = 0;
+  instant not_before = instant::min(); // whatever changes: it writes its own status
 };
 
 struct migrator_state {
   migrator_state() = default;
   control::dependencies with;
   revision told{};
-  std::map<std::string, std::shared_ptr<running>> open; // by uid
+  std::map<std::string, std::shared_ptr<running>> open; // by name
+  control::guard guard;
 };
 using pointer = kernel::self_ptr<migrator_actor, migrator_state>;
 
@@ -29,10 +34,34 @@ control::resource migrations() {
   return {"storagemigration.k8s.io", "v1beta1", "storageversionmigrations"};
 }
 
+void go_on(pointer self, const std::shared_ptr<running>& r);
+
+/// False: it threw, and the migration is set aside.
+bool take_step(pointer self, running& r, const std::function<void()>& step) {
+  auto done = self->state.guard.attempt(migrations(), *r.of, step);
+  if (!done) {
+    r.core.reset();
+    r.not_before = client::steady(self) + control::guard::rest;
+  }
+  return done;
+}
+
+void hear(pointer self, const std::shared_ptr<running>& r) {
+  auto at_once = false; // else at the next tick
+  if (take_step(self, *r, [&] { at_once = r->core->hear(r->answers); }) && at_once)
+    go_on(self, r);
+}
+
 void go_on(pointer self, const std::shared_ptr<running>& r) {
-  if (r->under_way > 0)
+  if (r->under_way > 0 || client::steady(self) < r->not_before)
     return;
-  auto all = r->core.next(self->now());
+  std::vector<api::request> all;
+  take_step(self, *r, [&] {
+    if (!r->core && is_open(*r->of))
+      r->core.emplace(*r->of, *schema::built_in());
+    if (r->core)
+      all = r->core->next(self->now());
+  });
   r->answers.assign(all.size(), {});
   r->under_way = all.size();
   for (std::size_t i = 0; i < all.size(); ++i) {
@@ -44,8 +73,8 @@ void go_on(pointer self, const std::shared_ptr<running>& r) {
         if (!it)
           return;
         it->answers[i] = came ? came->answer : api::status_of(came.error(), {});
-        if (--it->under_way == 0 && it->core.hear(it->answers))
-          go_on(self, it); // else at the next tick
+        if (--it->under_way == 0)
+          hear(self, it);
       });
   }
 }
@@ -56,10 +85,16 @@ void learn(pointer self, const client::informed::news& news) {
   if (news.whole)
     s.open.clear();
   for (const auto& e : news.events) {
-    if (e.what == api::event::kind::deleted || !is_open(*e.of)) {
-      s.open.erase(e.of->meta.uid);
-    } else if (auto& r = s.open[e.of->meta.uid]; !r) {
-      r = std::make_shared<running>(running{run{*e.of, *schema::built_in()}});
+    auto open = e.what != api::event::kind::deleted; // one that throws here is set aside by go_on
+    (void)control::thrown_by([&] { open = open && is_open(*e.of); });
+    if (!open) {
+      if (e.what != api::event::kind::deleted)
+        s.guard.resume(*e.of);
+      s.open.erase(e.of->meta.name);
+    } else if (auto& r = s.open[e.of->meta.name]; r && r->of->meta.uid == e.of->meta.uid) {
+      r->of = e.of;
+    } else {
+      r = std::make_shared<running>(running{e.of});
       go_on(self, r);
     }
   }
@@ -67,12 +102,17 @@ void learn(pointer self, const client::informed::news& news) {
 
 migrator_actor::behavior_type migrate(pointer self, const control::dependencies& with) {
   self->state.with = with;
+  self->state.guard.open(*self, {with.api, with.user, "storage-version-migrator"});
   self->after(1ms, tick{});
   return {
     [self](const client::informed& m) { learn(self, *m.what); },
     [self](const tick&) {
       self->after(client::inform_every, tick{});
       self->tell(self->state.with.informer(migrations()), client::inform{self, self->state.told});
+      self->state.guard.keep_only([&open = self->state.open](const control::target& o) {
+        return open.contains(o.name) ? open.at(o.name)->of : nullptr;
+      });
+      self->state.guard.report();
       for (const auto& one : self->state.open)
         go_on(self, one.second);
     },

@@ -4,6 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+
 namespace troupe::migration {
 namespace {
 
@@ -15,6 +17,10 @@ constexpr int most_setbacks = 120;
 
 json part_of(std::string_view body, api::path where) {
   return json::parse(api::peek_raw(body, where).value_or("null"));
+}
+
+bool is_passing(const api::response& a) {
+  return a.code >= 500 || a.code == 409 || a.code == 410 || a.code == 429;
 }
 
 api::request patch_of(api::request to, const char* subresource, const json& body) {
@@ -128,7 +134,7 @@ run::stage run::after_rewrites() const {
     return stage::rewrite;
   if (!more_.empty())
     return stage::list;
-  return definition_.name.empty() ? stage::report : stage::prune;
+  return definition_.name.empty() || skipped_ > 0 ? stage::report : stage::prune;
 }
 
 void run::fail(std::string why) {
@@ -136,14 +142,35 @@ void run::fail(std::string why) {
   at_ = stage::report;
 }
 
-bool run::hear(const std::vector<api::response>& answers) {
+/// An object that cannot be stored anew is passed over; the migration fails when the others are
+/// done.
+bool run::hear_rewrites(const std::vector<api::response>& answers) {
+  if (std::ranges::none_of(answers, is_passing))
+    setbacks_ = 0;
+  else if (++setbacks_ < most_setbacks)
+    return false;
   for (const auto& a : answers) {
-    if (a.code < 300 || (a.code == 404 && at_ == stage::rewrite))
+    if (const auto& [ns, name] = page_.front(); a.code >= 300 && a.code != 404 && skipped_++ == 0)
+      first_skipped_ =
+        (ns.empty() ? "" : ns + "/") + name + ": " + api::peek_text(*a.body, {"message"});
+    page_.pop_front();
+  }
+  if (skipped_ > 0)
+    failure_ = std::to_string(skipped_) + " of the objects could not be stored anew, first "
+               + first_skipped_;
+  at_ = after_rewrites();
+  return true;
+}
+
+bool run::hear(const std::vector<api::response>& answers) {
+  if (at_ == stage::rewrite)
+    return hear_rewrites(answers);
+  for (const auto& a : answers) {
+    if (a.code < 300)
       continue;
     if (a.code == 410 && at_ == stage::list) // it names where to go on in the latest state
       more_ = api::peek_text(*a.body, {"metadata", "continue"});
-    auto passing = a.code >= 500 || a.code == 409 || a.code == 410 || a.code == 429;
-    if (at_ == stage::report || (passing && ++setbacks_ < most_setbacks))
+    if (at_ == stage::report || (is_passing(a) && ++setbacks_ < most_setbacks))
       return false;
     fail(api::peek_text(*a.body, {"message"}));
     return true;
@@ -153,10 +180,7 @@ bool run::hear(const std::vector<api::response>& answers) {
   case stage::define: take_definition(*answers.front().body); break;
   case stage::announce: at_ = stage::list; break;
   case stage::list: take_page(*answers.front().body); break;
-  case stage::rewrite:
-    page_.erase(page_.begin(), page_.begin() + std::ssize(answers));
-    at_ = after_rewrites();
-    break;
+  case stage::rewrite: break;
   case stage::prune: at_ = stage::report; break;
   case stage::report:
   case stage::over: at_ = stage::over; break;

@@ -29,6 +29,7 @@ private:
   api::request status(instant now) const;
   void take_definition(std::string_view body);
   void take_page(std::string_view body);
+  bool hear_rewrites(const std::vector<api::response>& answers);
   void fail(std::string why);
   stage after_rewrites() const;
 
@@ -42,6 +43,8 @@ private:
   std::string more_;                                     // the continue token
   std::string listed_at_;
   std::string failure_;
+  std::size_t skipped_ = 0;   // objects
+  std::string first_skipped_; // its name and why
   int setbacks_ = 0; // in a row
 };
 

@@ -5,6 +5,7 @@
 #include "actors/controllers/custom_kinds/definition.hpp"
 #include "actors/controllers/name_space/plan.hpp"
 #include "actors/controllers/shell/doomed.hpp"
+#include "actors/controllers/shell/guard.hpp"
 #include "actors/controllers/shell/requests.hpp"
 #include "actors/kernel/actor.hpp"
 #include "config/api/peek.hpp"
@@ -32,6 +33,7 @@ struct round {
   std::vector<std::string> undiscovered;
   std::map<control::resource, aggregated::kind> elsewhere; // those of aggregated APIs
   std::deque<control::action> to_do;
+  bool over = false; // also when it threw: answers that come later are dropped
 };
 using round_ptr = std::shared_ptr<round>;
 
@@ -45,6 +47,7 @@ struct emptier_state {
     std::optional<control::resource> objects;
   };
   std::map<std::string, custom_kind> custom; // by definition; each is read once
+  control::guard guard;
 };
 using pointer = kernel::self_ptr<emptier_actor, emptier_state>;
 
@@ -54,7 +57,34 @@ api::request signed_by(pointer self, api::request r) {
   return r;
 }
 
-void finish(pointer self, const round_ptr& r) { self->state.doomed.end(r->name); }
+void finish(pointer self, const round_ptr& r) {
+  r->over = true;
+  self->state.doomed.end(r->name);
+  if (auto of = self->state.doomed.find(r->name))
+    self->state.guard.resume(*of);
+}
+
+/// A step of a round. If it throws, the round ends and its namespace is set aside.
+template <class Step> auto in_round(pointer self, const round_ptr& r, Step step) {
+  return [self, r, step = std::move(step)](const auto&... with) {
+    auto why = r->over ? std::nullopt : control::thrown_by([&] { step(with...); });
+    if (!why)
+      return;
+    r->over = true;
+    self->state.doomed.end(r->name);
+    if (auto of = self->state.doomed.find(r->name))
+      self->state.guard.set_aside(control::of::namespaces, *of, *why);
+  };
+}
+
+using answer_step = std::function<void(const result<client::called>&)>;
+
+void call(pointer self, const round_ptr& r, api::request what, answer_step then) {
+  self
+    ->ask(self->state.with.api, client::call{signed_by(self, std::move(what))},
+          client::call_deadline)
+    .then(in_round(self, r, std::move(then)));
+}
 
 void perform(pointer self, const round_ptr& r) {
   while (!r->to_do.empty()) {
@@ -64,15 +94,12 @@ void perform(pointer self, const round_ptr& r) {
     if (!request)
       continue;
     auto what = request->resource;
-    self
-      ->ask(self->state.with.api, client::call{signed_by(self, std::move(*request))},
-            client::call_deadline)
-      .then([self, r, what](const result<client::called>& answer) {
-        auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
-        if (failed && failed->reason != reason::not_found && failed->reason != reason::conflict)
-          self->state.failed[r->name].push_back(what + ": " + failed->message);
-        perform(self, r);
-      });
+    call(self, r, std::move(*request), [self, r, what](const result<client::called>& answer) {
+      auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
+      if (failed && failed->reason != reason::not_found && failed->reason != reason::conflict)
+        self->state.failed[r->name].push_back(what + ": " + failed->message);
+      perform(self, r);
+    });
     return;
   }
   finish(self, r);
@@ -82,8 +109,10 @@ void decide(pointer self, const round_ptr& r) {
   auto& s = self->state;
   auto of = s.doomed.find(r->name);
   auto ns = of ? views::name_space::from(*of) : result<views::name_space>{failure{}};
-  if (!ns)
+  if (!of)
     return finish(self, r);
+  if (!ns)
+    throw std::runtime_error{ns.error().message};
   auto said = std::exchange(s.failed[r->name], {});
   r->failures.insert(r->failures.end(), said.begin(), said.end());
   auto orders = plan({.now = self->now(),
@@ -127,23 +156,20 @@ void list_on(pointer self, const round_ptr& r) {
     what.resource = of.plural;
     what.ns = r->name;
     what.answer.transform = api::wanted::transform::partial_metadata_list;
-    self
-      ->ask(self->state.with.api, client::call{signed_by(self, std::move(what))},
-            client::call_deadline)
-      .then([self, r, of](const result<client::called>& answer) {
-        --r->under_way;
-        auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
-        auto unserved =
-          failed && r->elsewhere.contains(of)
-          && (failed->reason == reason::not_found || failed->reason == reason::method_not_allowed);
-        if (failed ? !unserved : !count(of, answer->answer, *r))
-          r->failures.push_back("listing " + of.plural + ": "
-                                + (failed ? failed->message : std::string{"not a list"}));
-        if (r->to_list.empty() && r->under_way == 0)
-          decide(self, r);
-        else
-          list_on(self, r);
-      });
+    call(self, r, std::move(what), [self, r, of](const result<client::called>& answer) {
+      --r->under_way;
+      auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
+      auto unserved =
+        failed && r->elsewhere.contains(of)
+        && (failed->reason == reason::not_found || failed->reason == reason::method_not_allowed);
+      if (failed ? !unserved : !count(of, answer->answer, *r))
+        r->failures.push_back("listing " + of.plural + ": "
+                              + (failed ? failed->message : std::string{"not a list"}));
+      if (r->to_list.empty() && r->under_way == 0)
+        decide(self, r);
+      else
+        list_on(self, r);
+    });
   }
 }
 
@@ -171,26 +197,23 @@ void learn_on(pointer self, const round_ptr& r) {
     what.version = custom_kinds::definitions.version;
     what.resource = custom_kinds::definitions.plural;
     what.name = name;
-    self
-      ->ask(self->state.with.api, client::call{signed_by(self, std::move(what))},
-            client::call_deadline)
-      .then([self, r, name](const result<client::called>& answer) {
-        --r->under_way;
-        auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
-        if (!failed) {
-          api::object o;
-          o.body = answer->answer.body;
-          auto d = custom_kinds::definition::from(o);
-          auto& known = self->state.custom[name];
-          known = {.version = api::peek_text(*o.body, {"metadata", "resourceVersion"}),
-                   .objects = d && d->namespaced ? d->objects : std::nullopt};
-          if (known.objects)
-            r->to_list.push_back(*known.objects);
-        } else if (failed->reason != reason::not_found) {
-          r->failures.push_back("reading the definition " + name + ": " + failed->message);
-        }
-        learn_on(self, r);
-      });
+    call(self, r, std::move(what), [self, r, name](const result<client::called>& answer) {
+      --r->under_way;
+      auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
+      if (!failed) {
+        api::object o;
+        o.body = answer->answer.body;
+        auto d = custom_kinds::definition::from(o);
+        auto& known = self->state.custom[name];
+        known = {.version = api::peek_text(*o.body, {"metadata", "resourceVersion"}),
+                 .objects = d && d->namespaced ? d->objects : std::nullopt};
+        if (known.objects)
+          r->to_list.push_back(*known.objects);
+      } else if (failed->reason != reason::not_found) {
+        r->failures.push_back("reading the definition " + name + ": " + failed->message);
+      }
+      learn_on(self, r);
+    });
   }
   if (r->under_way == 0)
     list_on(self, r);
@@ -227,47 +250,51 @@ void list_kinds(pointer self, const round_ptr& r) {
   what.version = custom_kinds::definitions.version;
   what.resource = custom_kinds::definitions.plural;
   what.answer.transform = api::wanted::transform::partial_metadata_list;
-  self
-    ->ask(self->state.with.api, client::call{signed_by(self, std::move(what))},
-          client::call_deadline)
-    .then([self, r](const result<client::called>& answer) {
-      auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
-      if (failed || !sort_out(self, answer->answer, *r))
-        r->failures.push_back("listing the definitions of custom kinds: "
-                              + (failed ? failed->message : std::string{"not a list"}));
-      learn_on(self, r);
-    });
+  call(self, r, std::move(what), [self, r](const result<client::called>& answer) {
+    auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
+    if (failed || !sort_out(self, answer->answer, *r))
+      r->failures.push_back("listing the definitions of custom kinds: "
+                            + (failed ? failed->message : std::string{"not a list"}));
+    learn_on(self, r);
+  });
 }
 
 void list_aggregated_kinds(pointer self, const round_ptr& r) {
-  aggregated::survey(aggregated::asker_of(self),
-                     [self, r](const result<aggregated::findings>& found) {
-                       if (!found) {
-                         r->failures.push_back("listing apiservices: " + found.error().message);
-                         return list_kinds(self, r);
-                       }
-                       for (const auto& [name, why] : found->silent)
-                         r->undiscovered.push_back(std::string{name}.append(": ").append(why));
-                       for (const auto& k : found->kinds)
-                         if (k.namespaced) {
-                           r->to_list.push_back(k.of);
-                           r->elsewhere.emplace(k.of, k);
-                         }
-                       list_kinds(self, r);
-                     });
+  auto then = [self, r](const result<aggregated::findings>& found) {
+    if (!found) {
+      r->failures.push_back("listing apiservices: " + found.error().message);
+      return list_kinds(self, r);
+    }
+    for (const auto& [name, why] : found->silent)
+      r->undiscovered.push_back(std::string{name}.append(": ").append(why));
+    for (const auto& k : found->kinds)
+      if (k.namespaced) {
+        r->to_list.push_back(k.of);
+        r->elsewhere.emplace(k.of, k);
+      }
+    list_kinds(self, r);
+  };
+  auto ask = [self, r](api::request what, aggregated::hearer hear) {
+    aggregated::asker_of(self)(std::move(what), in_round(self, r, std::move(hear)));
+  };
+  aggregated::survey(ask, then);
 }
 
 void start(pointer self, const std::string& name) {
   auto& s = self->state;
-  if (!self->fence() || !s.doomed.begin(name))
+  auto of = s.doomed.find(name);
+  if (!of || !self->fence() || s.guard.rests(*of) || !s.doomed.begin(name))
     return;
   auto r = std::make_shared<round>();
   r->name = name;
-  r->to_list = namespaced(*s.with.catalog());
-  list_aggregated_kinds(self, r);
+  in_round(self, r, [&] {
+    r->to_list = namespaced(*s.with.catalog());
+    list_aggregated_kinds(self, r);
+  })();
 }
 
 emptier_actor::behavior_type behave(pointer self, emptier_settings with) {
+  self->state.guard.open(*self, {with.api, with.user, "namespace-controller"});
   self->state.with = std::move(with);
   self->state.doomed.keep_subscribed(self, self->state.with.namespaces);
   self->after(pause, go_on{});
@@ -282,6 +309,9 @@ emptier_actor::behavior_type behave(pointer self, emptier_settings with) {
     [self](const go_on&) {
       self->after(pause, go_on{});
       self->state.doomed.keep_subscribed(self, self->state.with.namespaces);
+      self->state.guard.keep_only(
+        [self](const auto& o) { return self->state.doomed.find(o.name); });
+      self->state.guard.report();
       for (const auto& name : self->state.doomed.names())
         start(self, name);
     },

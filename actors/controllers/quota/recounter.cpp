@@ -2,6 +2,7 @@
 
 #include "actors/client/steady.hpp"
 #include "actors/controllers/quota/due.hpp"
+#include "actors/controllers/shell/guard.hpp"
 #include "actors/kernel/actor.hpp"
 #include "config/api/peek.hpp"
 
@@ -18,11 +19,18 @@ struct recounter_state {
   due_counts due;
   std::map<std::string, revision> told; // by group and plural
   instant subscribed{};
+  std::map<quota_name, api::object_ptr> objects;
+  control::guard guard;
 };
 using pointer = kernel::self_ptr<recounter_actor, recounter_state>;
 
 std::string key_of(const std::string& group, const std::string& plural) {
   return group + "/" + plural;
+}
+
+api::object_ptr quota_at(pointer self, const quota_name& q) {
+  auto found = self->state.objects.find(q);
+  return found == self->state.objects.end() ? nullptr : found->second;
 }
 
 /// Everything only while there are quotas.
@@ -38,12 +46,19 @@ void learn_quotas(pointer self, const client::informed::news& news) {
   auto& due = self->state.due;
   auto had = due.any();
   std::set<quota_name> all;
+  auto& objects = self->state.objects;
+  if (news.whole)
+    objects.clear();
   for (const auto& e : news.events) {
     quota_name q{e.of->meta.ns, e.of->meta.name};
-    if (e.what == api::event::kind::deleted)
+    if (e.what == api::event::kind::deleted) {
       due.gone(q);
-    else
+      objects.erase(q);
+      all.erase(q);
+    } else {
       all.insert(q);
+      objects[q] = e.of;
+    }
   }
   if (news.whole)
     due.whole(all, client::steady(self));
@@ -64,8 +79,11 @@ bool frees(const api::event& e, const std::string& resource) {
     return true;
   if (resource != "pods")
     return false;
-  auto phase = api::peek_text(*e.of->body, {"status", "phase"});
-  return phase == "Succeeded" || phase == "Failed";
+  std::string phase;
+  auto unreadable = control::thrown_by([&] {
+    phase = api::peek_text(*e.of->body, {"status", "phase"});
+  });
+  return unreadable || phase == "Succeeded" || phase == "Failed";
 }
 
 void learn(pointer self, const client::informed::news& news) {
@@ -82,7 +100,21 @@ void learn(pointer self, const client::informed::news& news) {
       s.due.freed(e.of->meta.ns, client::steady(self));
 }
 
+void counted(pointer self, const quota_name& q, const std::optional<failure>& failed) {
+  auto& s = self->state;
+  auto o = quota_at(self, q);
+  if (!o || (failed && failed->reason == reason::not_found))
+    return;
+  if (!failed)
+    return s.guard.resume(*o);
+  if (control::is_lasting(*failed))
+    s.guard.set_aside(quotas, *o, "counting what it limits: " + failed->message);
+  s.due.again(q, client::steady(self));
+}
+
 void count(pointer self, const quota_name& q) {
+  if (auto o = quota_at(self, q); o && self->state.guard.rests(*o))
+    return self->state.due.again(q, client::steady(self));
   api::request r;
   r.verb = api::verb::patch;
   r.version = "v1";
@@ -96,12 +128,12 @@ void count(pointer self, const quota_name& q) {
   r.fence = self->fence();
   self->ask(self->state.with.api, client::call{std::move(r)}, client::call_deadline)
     .then([self, q](const result<client::called>& answer) {
-      if (!answer || (answer->answer.code >= 300 && answer->answer.code != 404))
-        self->state.due.again(q, client::steady(self));
+      counted(self, q, answer ? control::failure_of(answer->answer) : answer.error());
     });
 }
 
 recounter_actor::behavior_type behave(pointer self, recounter_settings with) {
+  self->state.guard.open(*self, {with.api, with.user, "resource-quota-controller"});
   self->state.with = std::move(with);
   subscribe(self);
   self->after(look_every, look{});
@@ -112,6 +144,8 @@ recounter_actor::behavior_type behave(pointer self, recounter_settings with) {
       self->after(s.due.any() ? look_every : idle_every, look{});
       if (client::steady(self) - s.subscribed >= client::inform_every)
         subscribe(self);
+      s.guard.keep_only([self](const auto& o) { return quota_at(self, {o.ns, o.name}); });
+      s.guard.report();
       if (!self->fence())
         return;
       for (const auto& q : s.due.take(client::steady(self)))

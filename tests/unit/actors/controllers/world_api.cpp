@@ -71,6 +71,8 @@ api::response world_api::serve(const api::request& r) {
   if (refuse)
     if (auto failed = refuse(r))
       return status(*failed);
+  if (auto given = answer ? answer(r) : std::nullopt)
+    return *given;
   api::response out;
   resource of{r.group, r.version, r.resource};
   if (r.verb == api::verb::list) {
@@ -165,8 +167,8 @@ client::api_actor spawn_api(const kernel::place& at, world_ptr state) {
         [](const client::open_watch&) -> kernel::reply<client::watch_opened> {
           return client::watch_opened{};
         },
-        [](const client::next_events&) -> kernel::reply<client::events> {
-          return client::events{};
+        [s](const client::next_events&) -> kernel::reply<client::events> {
+          return client::events{std::exchange(s->watched, {}), true};
         },
         [](const client::close_watch&) {},
         [s](const show& m) { s->show(m.news); },

@@ -12,6 +12,8 @@ struct world_api {
   duration lag = 5ms; // from a write to the informers' news of it
   int lists = 0;      // list requests so far
   std::function<std::optional<failure>(const api::request&)> refuse; // before it is performed
+  std::function<std::optional<api::response>(const api::request&)> answer; // instead of the world
+  std::vector<api::event> watched; // what the next watch is told
   std::vector<std::pair<resource, client::informed_actor>> subscribers;
   using objects = std::map<std::string, std::pair<resource, api::object_ptr>>; // by uid
   objects noticed;   // as `changes` last saw them
