@@ -17,6 +17,7 @@ struct size_limit {
 constexpr size_limit limit_of_bytes{codec::max_body_bytes, codec::max_body_bytes + (512U << 10U),
                                     64U << 10U};
 constexpr size_limit limit_of_parts{100'000, 120'000, 2'000};
+constexpr std::size_t most_resource_names = 20'000; // in all maps of quantities of one object
 
 /// `before`: the size of the stored object, 0 for none. One that an earlier release stored may be
 /// of any size, and must still take a finalizer or a status.
@@ -36,6 +37,20 @@ std::size_t count_parts(const json& tree) {
   return count;
 }
 
+std::size_t count_resource_names(const schema::type& of, const json& tree) {
+  if (!tree.is_structured())
+    return 0;
+  if (of.what == schema::shape::map && of.element->what == schema::shape::quantity)
+    return tree.size();
+  std::size_t count = 0;
+  for (auto part = tree.begin(); part != tree.end(); ++part) {
+    const auto* field = tree.is_object() ? of.find(part.key()) : nullptr;
+    if (const auto* type = field != nullptr ? field->of : of.element)
+      count += count_resource_names(*type, *part);
+  }
+  return count;
+}
+
 failure oversized(const context& c, const json& tree, std::size_t size, std::string_view unit,
                   std::size_t allowed) {
   return {.reason = reason::too_large,
@@ -45,9 +60,23 @@ failure oversized(const context& c, const json& tree, std::size_t size, std::str
                      + "; split it into several objects"};
 }
 
+/// Every controller and node that reads the object parses each quantity. What is stored may stay,
+/// and so may what controllers and status writes derive from it.
+result<void> check_resource_names(const context& c, const json& tree, const found* old) {
+  if (c.sub != nullptr || c.request.fence || c.of.custom)
+    return {};
+  auto count = count_resource_names(*c.of.of, tree);
+  if (count <= most_resource_names
+      || (old != nullptr && count <= count_resource_names(*c.of.of, old->tree)))
+    return {};
+  return oversized(c, tree, count, "resource names", most_resource_names);
+}
+
 } // namespace
 
 result<void> check_part_count(const context& c, const json& tree, const found* old) {
+  if (c.request.body.size() > most_resource_names) // a smaller one cannot bring so many
+    CHECK_RETURN(check_resource_names(c, tree, old));
   auto count = count_parts(tree);
   if (count <= limit_of_parts.usual)
     return {};
@@ -63,6 +92,9 @@ result<std::string> bounded_bytes(context& c, const json& tree, std::string& own
   if (bytes.size() <= limit_of_parts.usual) // no part is shorter than a byte
     return bytes;
   CHECK_RETURN(check_part_count(c, tree, old));
+  if (c.request.body.size()
+      <= most_resource_names) // a small patch may copy or add to what is there
+    CHECK_RETURN(check_resource_names(c, tree, old));
   auto allowed = allowed_size(c, limit_of_bytes, old != nullptr ? old->record->value.size() : 0);
   if (bytes.size() <= allowed)
     return bytes;

@@ -7,8 +7,8 @@
 
 namespace troupe::pipeline {
 
-/// Fails with too_large when the tree has too many JSON objects and lists. It is asked before
-/// defaults and admission, which add to each of them. `old` is null for a new object.
+/// Fails with too_large when the tree has too many JSON objects and lists, or resource names. It is
+/// asked before defaults and admission, which add to each of them. `old` is null for a new object.
 result<void> check_part_count(const context& c, const json& tree, const found* old);
 
 /// As stored_bytes(), and fails with too_large beyond the limits. When only its managedFields make

@@ -55,5 +55,31 @@ TEST_CASE("size: what an earlier release stored over the limit is changed and de
   CHECK(w.get("", "v1", "services", "default", "s").code == 404);
 }
 
+TEST_CASE("size: resource names are limited over all maps, but what is stored may stay") {
+  auto pod_with = [](const char* name, int count) {
+    auto pod = pod_named(name);
+    auto& requests = pod["spec"]["volumes"][0]["ephemeral"]["volumeClaimTemplate"]["spec"];
+    pod["spec"]["volumes"][0]["name"] = "v";
+    requests["accessModes"] = {"ReadWriteOnce"};
+    requests["resources"]["requests"]["storage"] = "1";
+    for (int i = 1; i < count; ++i)
+      requests["resources"][i % 2 == 0 ? "requests" : "limits"]["a/" + std::to_string(i)] = "1";
+    return pod;
+  };
+  api_world w;
+  auto made = w.post("", "v1", "pods", "default", pod_with("a", 20'000));
+  REQUIRE_MESSAGE(made.code == 201, made.message());
+  auto refused = w.post("", "v1", "pods", "default", pod_with("b", 20'001));
+  CHECK(refused.code == 413);
+  CHECK(refused.message().find("20001 resource names") != std::string::npos);
+  made.body["spec"]["volumes"][0] = pod_with("a", 30'000)["spec"]["volumes"][0];
+  w.store.apply({.then = {{.what = store::operation::kind::put,
+                           .key = "/registry/core/pods/default/a",
+                           .value = api::encode(made.body)}}});
+  auto stored = w.get("", "v1", "pods", "default", "a").body;
+  stored["metadata"]["labels"]["a"] = "b";
+  CHECK(w.put("", "v1", "pods", stored).code == 200);
+}
+
 } // namespace
 } // namespace troupe::support
