@@ -35,6 +35,7 @@ std::vector<std::string> free_volumes(const facts& f, const json& claim) {
       const auto& offered = list(*v, {"spec", "accessModes"});
       const auto& modes = list(claim, {"spec", "accessModes"});
       if (std::all_of(modes.begin(), modes.end(), [&](const json& m) {
+            f.limit.keep();
             return std::find(offered.begin(), offered.end(), m) != offered.end();
           }))
         out.push_back(name_of(*v));

@@ -1,6 +1,5 @@
 #include "actors/why/facts.hpp"
 
-#include "actors/why/limits.hpp"
 #include "config/codec/table.hpp"
 #include "config/schema/schema.hpp"
 
@@ -104,14 +103,17 @@ const json* find(const facts& f, std::string_view plural, std::string_view ns,
   if (name.empty())
     return nullptr;
   for (const auto& [r, answered] : f.replies) {
+    f.limit.keep();
     if (answered.refused || r.plural != plural)
       continue;
     if (r.name == name && r.ns == ns)
       return &answered.tree;
     if (covers(r, plural, ns))
-      for (const auto& item : answered.tree)
+      for (const auto& item : answered.tree) {
+        f.limit.keep();
         if (name_of(item) == name && namespace_of(item) == ns)
           return &item;
+      }
   }
   return nullptr;
 }
@@ -138,10 +140,12 @@ std::vector<const json*> all(const facts& f, std::string_view plural, std::strin
   std::set<std::string> seen;
   for (const auto& [r, answered] : f.replies)
     if (r.plural == plural && r.name.empty() && !answered.refused)
-      for (const auto& item : answered.tree)
+      for (const auto& item : answered.tree) {
+        f.limit.keep();
         if ((ns.empty() || namespace_of(item) == ns)
             && seen.insert(namespace_of(item) + "/" + name_of(item)).second)
           out.push_back(&item);
+      }
   return out;
 }
 

@@ -4,6 +4,7 @@
 // in `replies`, and does so again until nothing is wanted any more. Then `explain(facts)` answers.
 #pragma once
 
+#include "actors/why/limits.hpp"
 #include "actors/why/look.hpp"
 #include "config/base/ids.hpp"
 #include "config/base/result.hpp"
@@ -86,6 +87,7 @@ struct facts {
   question about;
   std::map<read, reply> replies;
   std::vector<record> records;
+  time_limit limit{};
 };
 
 /// What stands in for a value of a Secret.

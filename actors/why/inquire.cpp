@@ -97,7 +97,6 @@ result<void> gather(facts& f, reader& api) {
 }
 
 result<answer> answer_in_time(const inquiry& asked, facts& f, reader& api) try {
-  time_limit limit{[&] { return api.is_late(); }};
   OR_RETURN(f.about, question_of(asked, api));
   CHECK_RETURN(gather(f, api));
   return explain(f);
@@ -115,7 +114,7 @@ result<answer> answer_in_time(const inquiry& asked, facts& f, reader& api) try {
 
 result<answer> inquire(const inquiry& asked, const source& from, const limits& within) {
   reader api{from, within};
-  facts f{.now = from.now()};
+  facts f{.now = from.now(), .limit = time_limit{[&api] { return api.is_late(); }}};
   OR_RETURN(auto out, answer_in_time(asked, f, api));
   out.cut_short = out.cut_short || api.met_limit();
   return shortened(std::move(out));

@@ -24,24 +24,27 @@ inline constexpr std::size_t most_owners = 8;     // above an object, that a fie
 inline constexpr std::size_t most_lines = 100;    // of each part of an answer
 inline constexpr std::size_t longest_line = 2000; // bytes
 
-/// Thrown by keep_time().
+/// Thrown by time_limit::keep().
 struct out_of_time {};
 
-/// While it lives, keep_time() on this thread throws out_of_time once `is_over` says so. Every look
-/// into an object calls that, so no loop over objects can outlast the limit, whoever wrote it.
+/// Travels with the facts. Looking objects up among them keeps it; a loop that multiplies the sizes
+/// of two objects has to call keep() itself.
 class time_limit {
 public:
-  explicit time_limit(std::function<bool()> is_over);
-  time_limit(const time_limit&) = delete;
-  time_limit& operator=(const time_limit&) = delete;
-  ~time_limit();
+  /// No limit.
+  time_limit() = default;
+  explicit time_limit(std::function<bool()> is_over) : is_over_(std::move(is_over)) {}
+
+  /// Throws out_of_time once `is_over` says so. Cheap: it asks once in many calls.
+  void keep() const {
+    constexpr unsigned calls_between_checks = 64;
+    if (is_over_ && ++calls_ % calls_between_checks == 0 && is_over_())
+      throw out_of_time{};
+  }
 
 private:
-  friend void keep_time();
   std::function<bool()> is_over_;
-  unsigned looks_ = 0;
+  mutable unsigned calls_ = 0;
 };
-/// Cheap: it asks once in many calls. Does nothing without a time_limit.
-void keep_time();
 
 } // namespace troupe::why

@@ -1,6 +1,5 @@
 #include "actors/why/look.hpp"
 
-#include "actors/why/limits.hpp"
 #include "config/api/object.hpp"
 
 #include <algorithm>
@@ -21,7 +20,6 @@ std::string with_tenth(std::int64_t tenths) {
 } // namespace
 
 const json& at(const json& tree, steps path) {
-  keep_time();
   const auto* here = &tree;
   for (auto key : path) {
     if (!here->is_object())

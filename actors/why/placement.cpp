@@ -172,14 +172,16 @@ std::string holder_of_port(const scene& s, const group& g) {
   std::set<std::string> nodes;
   for (auto n : g.on)
     nodes.insert(s.name(n));
+  std::set<std::int64_t> wanted;
+  for (const auto& one : s.asks.host_ports)
+    wanted.insert(one.port);
   for (const auto* other : all(s.f, "pods", ""))
     if (nodes.contains(text(*other, {"spec", "nodeName"})))
       for (const auto& c : list(*other, {"spec", "containers"}))
         for (const auto& port : list(c, {"ports"}))
-          for (const auto& wanted : s.asks.host_ports)
-            if (number(port, {"hostPort"}) == wanted.port)
-              return "port " + std::to_string(wanted.port) + " is taken by pod "
-                     + namespace_of(*other) + "/" + name_of(*other);
+          if (auto taken = number(port, {"hostPort"}); wanted.contains(taken))
+            return "port " + std::to_string(taken) + " is taken by pod " + namespace_of(*other)
+                   + "/" + name_of(*other);
   return "its host port is taken";
 }
 
@@ -279,6 +281,7 @@ placement judge(const scene& s, const shape& of) {
     if (row.why.empty())
       out.fits.push_back(s.name(row.node));
     for (const auto& v : row.why) {
+      s.f.limit.keep();
       auto detail = detail_of(s.all, row.node, v);
       auto known = std::find_if(groups.begin(), groups.end(), [&](const group& g) {
         return g.against == v.against && g.detail == detail;

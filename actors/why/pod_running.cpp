@@ -189,9 +189,11 @@ std::optional<finding> pod_gate_open(const facts& f, const json& pod) {
       || text(*ready, {"reason"}) != "ReadinessGatesNotReady")
     return std::nullopt;
   std::vector<std::string> closed;
-  for (const auto& g : list(pod, {"spec", "readinessGates"}))
+  for (const auto& g : list(pod, {"spec", "readinessGates"})) {
+    f.limit.keep();
     if (auto type = text(g, {"conditionType"}); !holds(pod, type))
       closed.push_back(type);
+  }
   return finding{
     .says = "is not ready: its containers are, but nobody has set the condition " + listed(closed),
     .evidence = {said(f, *ready)},

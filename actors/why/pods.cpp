@@ -6,12 +6,16 @@
 namespace troupe::why {
 namespace {
 
-const json& status_named(const json& pod, std::string_view statuses, const std::string& name) {
+void add_containers(const json& pod, bool init, std::vector<container_view>& to) {
   static const json none;
-  for (const auto& s : list(pod, {"status", statuses}))
-    if (text(s, {"name"}) == name)
-      return s;
-  return none;
+  std::map<std::string, const json*> statuses;
+  for (const auto& s : list(pod, {"status", init ? "initContainerStatuses" : "containerStatuses"}))
+    statuses.emplace(text(s, {"name"}), &s);
+  for (const auto& c : list(pod, {"spec", init ? "initContainers" : "containers"})) {
+    auto status = statuses.find(text(c, {"name"}));
+    to.push_back({text(c, {"name"}), init && text(c, {"restartPolicy"}) != "Always", c,
+                  status == statuses.end() ? none : *status->second});
+  }
 }
 
 /// What can be seen of a pod's trouble without reading more.
@@ -33,12 +37,8 @@ const json& container_view::last_end() const {
 
 std::vector<container_view> containers_of(const json& pod) {
   std::vector<container_view> out;
-  for (const auto& c : list(pod, {"spec", "initContainers"}))
-    out.push_back({text(c, {"name"}), text(c, {"restartPolicy"}) != "Always", c,
-                   status_named(pod, "initContainerStatuses", text(c, {"name"}))});
-  for (const auto& c : list(pod, {"spec", "containers"}))
-    out.push_back(
-      {text(c, {"name"}), false, c, status_named(pod, "containerStatuses", text(c, {"name"}))});
+  add_containers(pod, true, out);
+  add_containers(pod, false, out);
   return out;
 }
 

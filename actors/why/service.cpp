@@ -47,9 +47,11 @@ std::string near_miss(const facts& f, const json& service) {
   for (const auto* pod : all(f, "pods", namespace_of(service))) {
     const auto& labels = at(*pod, {"metadata", "labels"});
     std::vector<std::string> wrong;
-    for (const auto& [key, value] : selector.items())
+    for (const auto& [key, value] : selector.items()) {
+      f.limit.keep();
       if (text(labels, {key}) != text(selector, {key}))
         wrong.push_back(key + "=" + (text(labels, {key}).empty() ? "(none)" : text(labels, {key})));
+    }
     if (wrong.size() < fewest) {
       fewest = wrong.size();
       out = "pod " + name_of(*pod) + " comes nearest: it has " + listed(wrong);
@@ -61,9 +63,11 @@ std::string near_miss(const facts& f, const json& service) {
 std::vector<std::string> label_values(const facts& f, const json& service) {
   std::set<std::string> out;
   for (const auto* pod : all(f, "pods", namespace_of(service)))
-    for (const auto& [key, value] : at(service, {"spec", "selector"}).items())
+    for (const auto& [key, value] : at(service, {"spec", "selector"}).items()) {
+      f.limit.keep();
       if (auto has = text(*pod, {"metadata", "labels", key}); !has.empty())
         out.insert(key + "=" + has);
+    }
   return {out.begin(), out.end()};
 }
 
@@ -117,16 +121,16 @@ std::optional<finding> service_port_name(const facts& f, const json& o) {
   if (is_external(o))
     return std::nullopt;
   auto pods = selected(f, o);
+  std::set<std::string> names;
+  for (const auto* pod : pods)
+    for (const auto& c : containers_of(*pod))
+      for (const auto& p : list(c.spec, {"ports"}))
+        names.insert(text(p, {"name"}));
+  names.erase("");
   for (const auto& port : list(o, {"spec", "ports"})) {
     const auto& target = at(port, {"targetPort"});
     if (!target.is_string() || pods.empty())
       continue;
-    std::set<std::string> names;
-    for (const auto* pod : pods)
-      for (const auto& c : containers_of(*pod))
-        for (const auto& p : list(c.spec, {"ports"}))
-          names.insert(text(p, {"name"}));
-    names.erase("");
     if (names.contains(target.get<std::string>()))
       continue;
     return finding{

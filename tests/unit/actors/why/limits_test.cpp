@@ -58,7 +58,7 @@ TEST_CASE("why: the time ends a question while it is being explained") {
     api.service["spec"]["selector"][name] = "x";
     api.pods["items"].push_back({{"metadata", {{"name", name}, {"namespace", "default"}}}});
   }
-  api.per_look = 50ms; // the reads are done long before the 200th
+  api.per_look = 20ms; // the reads are done long before the 500th
   auto a = api.ask(on_master);
   CHECK(api.requests == 4);
   CHECK(a.cut_short);
