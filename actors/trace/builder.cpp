@@ -1,5 +1,6 @@
 #include "actors/trace/builder.hpp"
 
+#include "actors/trace/users.hpp"
 #include "config/base/invariant.hpp"
 #include "store/base/hash.hpp"
 #include "store/base/wire.hpp"
@@ -65,8 +66,13 @@ void add_words(std::string_view text, std::uint8_t roles, std::vector<word>& to)
     add_path_words(text, to);
   if ((roles & is_type) != 0)
     to.push_back(type_word(text));
-  if ((roles & is_asker) != 0)
-    to.push_back(user_word(text.substr(0, text.find('\n'))));
+  if ((roles & is_asker) != 0) {
+    auto recorded = text.substr(0, text.find('\n'));
+    for (auto user : users_in(recorded))
+      to.push_back(user_word(user));
+    if (recorded.size() >= user_bytes)
+      to.push_back(cut_user());
+  }
 }
 
 void unique(std::vector<word>& words) {

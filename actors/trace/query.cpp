@@ -1,6 +1,7 @@
 #include "actors/trace/query.hpp"
 
 #include "actors/kernel/trace/trace_ring.hpp"
+#include "actors/trace/users.hpp"
 
 #include <algorithm>
 #include <array>
@@ -127,7 +128,8 @@ bool matches(const message& e, const query& q) {
       || (q.longer_than > 0ns && e.ended - e.started < q.longer_than)
       || (q.outcome && e.outcome != *q.outcome))
     return false;
-  return (q.type.empty() || e.type == q.type) && (q.user.empty() || e.asked_by.user == q.user)
+  return (q.type.empty() || e.type == q.type)
+         && (q.user.empty() || names_user(e.asked_by.user, q.user))
          && (q.object.empty() || concerns(e.object, q.object))
          && (q.actor.empty() || below(e.sender, q.actor) || below(e.receiver, q.actor));
 }
@@ -140,7 +142,7 @@ sieve::sieve(const query& q) : q_(q) {
   if (!q.type.empty())
     all_of_.push_back(type_word(q.type));
   if (!q.user.empty())
-    all_of_.push_back(user_word(q.user));
+    one_of_.push_back({user_word(q.user), cut_user()});
   if (!q.caused_by.empty())
     one_of_.push_back(words_of(q.caused_by, cause_word));
 }

@@ -1,6 +1,7 @@
 #include "actors/main/commands/trace_view.hpp"
 
 #include "actors/trace/query.hpp"
+#include "actors/trace/users.hpp"
 #include "config/api/object.hpp"
 #include "config/base/printable.hpp"
 #include "config/settings/values.hpp"
@@ -75,7 +76,7 @@ void keep(trace_events& of, const message_filter& which) {
     return (!which.actor.empty() && !below(e.value("sender", ""))
             && !below(e.value("receiver", "")))
            || (!which.type.empty() && e.value("type", "") != which.type)
-           || (!which.user.empty() && user != which.user)
+           || (!which.user.empty() && !traces::names_user(user, which.user))
            || (!which.outcome.empty() && e.value("outcome", "") != which.outcome)
            || took < which.longer;
   });

@@ -1,12 +1,27 @@
 // What a search finds.
 #include "actors/trace/builder.hpp"
 #include "actors/trace/query.hpp"
+#include "actors/trace/users.hpp"
 #include "config/base/random.hpp"
 
 #include <doctest/doctest.h>
 
 using namespace troupe;
 using namespace troupe::traces;
+
+TEST_CASE("trace query: an impersonation is a request of both users, also when it was cut") {
+  CHECK(traces::names_user("admin as jane", "jane"));
+  CHECK(traces::names_user("admin as jane", "admin"));
+  CHECK(traces::names_user("admin as jane", "admin as jane"));
+  CHECK_FALSE(traces::names_user("admin as jane", "janet"));
+  CHECK_FALSE(traces::names_user("", "jane"));
+  const std::string account = "system:serviceaccount:" + std::string(60, 'n') + ":robot";
+  const auto recorded =
+    kernel::trace::asker::read(kernel::trace::asker{.user = "admin as " + account}.text());
+  CHECK(recorded.user.size() == traces::user_bytes);
+  CHECK(traces::names_user(recorded.user, account));
+  CHECK_FALSE(traces::names_user(recorded.user, "system:serviceaccount:other:robot"));
+}
 
 TEST_CASE("query: whom KIND/NAME means") {
   struct {
