@@ -51,7 +51,8 @@ int exit_code_of(const result<int>& done) {
     return *done;
   std::cerr << "troupe: " << done.error().message << std::endl;
   for (const auto& c : done.error().causes)
-    std::cerr << "  " << c.field << ": " << c.message << std::endl;
+    if (done.error().message.find(c.message) == std::string::npos) // most messages list them
+      std::cerr << "  " << c.field << ": " << c.message << std::endl;
   return done.error().reason == reason::bad_request ? 2 : 1;
 }
 

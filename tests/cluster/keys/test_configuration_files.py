@@ -111,3 +111,8 @@ def test_files_as_editors_and_templates_save_them_take_effect(tmp_path):
     with (master.dir / "config.yaml").open("a") as file:
         file.write("clusterName: other\n")
     assert f"{master.dir}/config.yaml: clusterName: it is given twice" in master.refusal("master")
+
+
+@pytest.mark.parametrize("text, words", [("clusterNam: a\n", "unknown key"), ("apiPort: many\n", "apiPort")])
+def test_an_error_in_the_settings_is_printed_once(tmp_path, text, words):
+    assert refusal(tmp_path, "--config", text).count(words) == 1
