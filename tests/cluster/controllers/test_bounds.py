@@ -121,3 +121,15 @@ def test_the_scheduler_sets_aside_one_pod_and_schedules_the_next(admin, tenant, 
     assert said["type"] == "Warning" and "the limit is 128" in said["message"]
     tenant.delete(pods + "/picky").ok()
     until(lambda: tenant.get(pods + "/picky").status == 404, 30, "the pod is gone")
+
+
+@pytest.mark.long
+def test_a_raised_quota_ends_the_pause_after_refusals(admin, tenant, namespace):
+    core = f"/api/v1/namespaces/{namespace}"
+    admin.post(f"{core}/resourcequotas", {"metadata": {"name": "q"}, "spec": {"hard": {"pods": "0"}}}).ok()
+    until(lambda: admin.get(f"{core}/resourcequotas/q").ok().get("status", {}).get("used"), 30, "it is counted")
+    make(tenant, namespace, "ReplicaSet", "web", 1, SMALL)
+    # The pause doubles from 10 ms: after so many refusals it is 10 s or more.
+    until(lambda: sum(e["count"] for e in events(admin, namespace, "web", "FailedCreate")) >= 11, 120, "refusals")
+    admin.patch(f"{core}/resourcequotas/q", {"spec": {"hard": {"pods": "1"}}}).ok()
+    until(lambda: admin.get(f"{core}/pods").ok()["items"], 5, "the pod is made")
