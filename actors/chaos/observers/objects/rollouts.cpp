@@ -2,7 +2,19 @@
 
 #include "actors/chaos/observers/objects/rest.hpp"
 
+#include <charconv>
+
 namespace troupe::chaos::objects {
+namespace {
+
+/// The number that its name ends with; 0: none.
+std::uint64_t ordinal_in(std::string_view name) {
+  std::uint64_t out = 0;
+  std::from_chars(name.begin() + (name.rfind('-') + 1), name.end(), out);
+  return out;
+}
+
+} // namespace
 
 rollout_judge::tally rollout_judge::tally_of(const std::string& uid) const {
   auto found = pods_.find(uid);
@@ -38,6 +50,11 @@ void rollout_judge::look_for_rest(family& f, instant at) {
   const auto sum = sum_of(f);
   if (sum.active != w.replicas || sum.kept != w.replicas)
     return;
+  // While a pod is replaced, one beyond the size can stand in for it, in the status too.
+  const auto n = static_cast<std::uint64_t>(w.replicas);
+  if (f.head->kind == kind::stateful_set
+      && sum.ordinals != n * static_cast<std::uint64_t>(w.first_ordinal) + n * (n - 1) / 2)
+    return;
   for (const auto& uid : f.sets)
     if (!settled(*sets_.at(uid)))
       return;
@@ -69,6 +86,8 @@ void rollout_judge::take_pod(const step& s, const change& c, remarks& to) {
     if (const auto* owner = pod == nullptr ? nullptr : pod->meta.controller()) {
       auto& t = pods_[owner->uid];
       t.active += pod->active() ? sign : 0;
+      t.ordinals +=
+        pod->active() ? static_cast<std::uint64_t>(sign) * ordinal_in(pod->meta.name) : 0;
       t.ready += pod->serves() ? sign : 0;
       if (t.active == 0)
         pods_.erase(owner->uid);

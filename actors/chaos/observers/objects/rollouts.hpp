@@ -23,7 +23,8 @@ private:
   struct tally {
     std::int64_t active = 0;
     std::int64_t ready = 0;
-    std::int64_t kept = 0; // of the ready ones: those that their ReplicaSet still wants
+    std::int64_t kept = 0;      // of the ready ones: those that their ReplicaSet still wants
+    std::uint64_t ordinals = 0; // of a StatefulSet: the sum of those of the active ones
   };
   /// What has happened to a workload since it was last at rest.
   struct promise {

@@ -258,6 +258,19 @@ TEST_CASE("rollouts: a Deployment keeps its ready pods") {
   CHECK(says(s.verdict(), "left it 1 ready pod, though its maxUnavailable promises 2") == !sound);
 }
 
+TEST_CASE("rollouts: a StatefulSet that shrinks replaces a low pod before it removes the last") {
+  story<rollout_judge> s{rollout_judge{{"ns"}}};
+  s.before_the_run(
+    {set_of(kind::stateful_set, "db", 2), member(running("db-0")), member(running("db-1"))});
+  s.drop("db-0");
+  s.put(set_of(kind::stateful_set, "db", 1));
+  s.put(member(running("db-0"), "second"));
+  CHECK(s.verdict() == "");
+  s.drop("db-1");
+  s.put(member(running("db-1"), "third"));
+  CHECK(says(s.verdict(), "statefulset/db had 2 pods"));
+}
+
 TEST_CASE("rollouts: a StatefulSet replaces one pod at a time") {
   story<rollout_judge> s{rollout_judge{{"ns"}}};
   const auto set = set_of(kind::stateful_set, "db", 2);
