@@ -98,8 +98,8 @@ cluster::~cluster() {
   for (auto& m : members)
     if (m.now) {
       world.crash(m.now->process);
-      network.unplug(m.name);
       m.now->links->stop();
+      network.unplug(m.name);
     }
   world.settle(); // what has not begun begins and ends while all that it uses is there
 }
@@ -200,8 +200,8 @@ void cluster::crash(std::size_t at, crash_kind how, duration down) {
     ++to.count["lives with a snapshot taken in"];
   world.crash(m.now->process);
   network.release(m.name);
+  m.now->links->stop(); // first: what outlives the links must know that they are down
   network.unplug(m.name);
-  m.now->links->stop();
   past_.push_back(std::move(m.now));
   m.now = nullptr;
   m.rows->crash();

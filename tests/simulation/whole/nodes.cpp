@@ -50,8 +50,8 @@ nodes::~nodes() {
   for (auto& n : all_)
     if (n.now) {
       c_.world.crash(n.now->process);
-      c_.network.unplug(n.name);
       n.now->links->stop();
+      c_.network.unplug(n.name);
     }
   c_.world.settle();
 }
@@ -79,7 +79,7 @@ kernel::tree nodes::tree(std::size_t at, const std::shared_ptr<node_life>& l) {
   k.probes = c_.world.make_pool(l->process, 4);
   k.mounts = k.files;
   k.disk_driver = disks::make_simulated();
-  k.runtime_name = "simulated";
+  k.runtime_name = "fake"; // containers that are called simulated may die with their node's actors
   k.driver = [on = all_[at].runtime](const engine::actor_time&) {
     return std::shared_ptr<runtime::driver>{on, &on->driver()};
   };
@@ -142,8 +142,8 @@ void nodes::kill(std::size_t at, duration down) {
     return;
   c_.world.crash(n.now->process);
   c_.network.release(n.name);
-  c_.network.unplug(n.name);
   n.now->links->stop();
+  c_.network.unplug(n.name);
   past_.push_back(std::move(n.now));
   n.now = nullptr;
   c_.world.after(down, [this, at] { start(at); });
