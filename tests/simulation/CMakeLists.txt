@@ -47,6 +47,11 @@ target_link_libraries(tests_planted PUBLIC tests_whole)
 add_executable(simulation_chaos chaos/main.cpp chaos/trial.cpp chaos/api_door.cpp chaos/agents.cpp chaos/bodies.cpp)
 troupe_unity(simulation_chaos "")
 target_link_libraries(simulation_chaos PRIVATE tests_planted actors_chaos_agent chaos_run chaos_observers chaos_report)
+add_test(NAME simulation_chaos COMMAND simulation_chaos mixed --twice)
+# The other bugs take several seeds: tests/scripts.toml has a long test of all.
+foreach(bug unflushed-log stale-read lost-event hasty-replicaset forceful-statefulset hasty-kubelet)
+  add_test(NAME simulation_finds_${bug} COMMAND simulation_chaos --bug ${bug} --seeds 1..20)
+endforeach()
 foreach(target tests_planted simulation_chaos) # their time goes by elsewhere
   target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
 endforeach()

@@ -19,14 +19,15 @@ namespace troupe::sim {
 namespace {
 
 constexpr auto usage = R"(usage: simulation_chaos [OPTION...] [SCENARIO|FILE...]
-Without a name, all built-in scenarios run.
+Without a name, all built-in scenarios run; with --bug, the one that finds it.
   --seed N, --seeds A..B   default: 1
   --for SPAN               the time in which faults begin, instead of the scenario's
   --pace SPAN              the least time between two requests of a client; default: 200ms
   --only 1,4 | none        only these faults of the seed
   --twice                  a second run must go the same way
   --shrink                 after a failure, find the faults that cannot be left out
-  --bug NAME               plant it, and stop at the first seed whose observers find it
+  --bug NAME | all         plant it, and stop at the first seed that breaks its invariant
+  --controls               that seed must hold without the bug, and without the faults
   --verbose                print the time line, and the report of a run that holds too
   --show KEY               print each change of the store's keys that contain KEY
 Exit code 0: all held (with --bug: it was found). 1: not so. 2: wrong usage.
@@ -40,6 +41,8 @@ struct wishes {
   duration pace = 200ms;
   bool twice = false;
   bool shrink = false;
+  bool controls = false;
+  std::span<const planted_bug> bugs;
   trial like;
   std::string again; // the options that a repetition needs
 };
@@ -56,11 +59,13 @@ template <class Number> result<Number> number_in(std::string_view text) {
   return out;
 }
 
-result<const planted_bug*> bug_named(std::string_view name) {
+result<std::span<const planted_bug>> bugs_named(std::string_view name) {
+  if (name == "all")
+    return planted_bugs();
   std::string all;
   for (const auto& one : planted_bugs()) {
     if (one.name == name)
-      return &one;
+      return std::span{&one, 1};
     all += " " + std::string{one.name};
   }
   return wrong("there is no bug '" + std::string{name} + "'; choose one of" + all);
@@ -78,7 +83,7 @@ result<void> read_option(wishes& w, const std::string& name, std::string_view va
   } else if (name == "--pace") {
     OR_RETURN(w.pace, chaos::read_span(value));
   } else if (name == "--bug") {
-    OR_RETURN(w.like.bug, bug_named(value));
+    OR_RETURN(w.bugs, bugs_named(value));
   } else if (name == "--show") {
     w.like.show = value;
   } else if (name == "--only") {
@@ -90,7 +95,7 @@ result<void> read_option(wishes& w, const std::string& name, std::string_view va
   } else {
     return wrong("there is no option " + name);
   }
-  if (name != "--only" && name != "--show")
+  if (name == "--for" || name == "--pace")
     w.again += " " + name + " " + std::string{value};
   return {};
 }
@@ -104,6 +109,8 @@ result<wishes> read_wishes(const std::vector<std::string>& args) {
       w.twice = true;
     else if (*arg == "--shrink")
       w.shrink = true;
+    else if (*arg == "--controls")
+      w.controls = true;
     else if (*arg == "--verbose")
       w.like.verbose = true;
     else if (++arg == args.end())
@@ -111,7 +118,7 @@ result<wishes> read_wishes(const std::vector<std::string>& args) {
     else
       CHECK_RETURN(read_option(w, *std::prev(arg), *arg));
   }
-  if (w.scenarios.empty())
+  if (w.scenarios.empty() && w.bugs.empty())
     for (const auto& one : chaos::built_ins())
       w.scenarios.emplace_back(one.name);
   return w;
@@ -134,16 +141,17 @@ result<chaos::scenario> scenario_named(const std::string& name) {
   });
 }
 
-/// `command`: repeats it, but for --only.
+/// `command`: repeats it, but for --bug and --only.
 trial_result run_as(trial t, const std::string& command) {
-  t.with.repeat = command + (t.with.only ? " --only " + chaos::numbers_text(*t.with.only) : "");
+  t.with.repeat = command + (t.bug != nullptr ? " --bug " + std::string{t.bug->name} : "")
+                  + (t.with.only ? " --only " + chaos::numbers_text(*t.with.only) : "");
   return run_trial(std::move(t));
 }
 
 void tell(const trial_result& r) {
   std::cout << chaos::text_report(r.seen);
   for (const auto* all : {&r.inside.deaths, &r.inside.violations})
-    for (const auto& one : *all)
+    for (const auto& one : std::set<std::string>{all->begin(), all->end()})
       std::cout << "Inside the simulation: " << one << "\n";
   if (r.seen.verdict != chaos::verdict::broken && !r.clean())
     std::cout << "Repeat it: " << r.seen.repeat << "\n";
@@ -157,7 +165,7 @@ const std::string& first_broken(const chaos::outcome& o) {
 }
 
 void shrink(trial t, const std::string& command, trial_result failed) {
-  const auto invariant = first_broken(failed.seen);
+  const std::string invariant{t.bug != nullptr ? t.bug->invariant : first_broken(failed.seen)};
   chaos::shrinker s{chaos::faults_done(failed.seen), {.tries = 1, .repeats = 1}};
   while ((t.with.only = s.next())) {
     auto r = run_as(t, command);
@@ -169,57 +177,94 @@ void shrink(trial t, const std::string& command, trial_result failed) {
   tell(failed);
 }
 
-/// How many seeds failed; with a bug, whether one found it.
-std::uint64_t run_seeds(const wishes& w, const std::string& program, const std::string& name,
-                        trial t) {
+/// One scenario, with a bug or without.
+struct series {
+  std::string command; // but for the seed
+  trial each;
+};
+
+std::string command_of(const series& s) {
+  return s.command + " --seed " + std::to_string(s.each.with.seed);
+}
+
+trial_result run_seed(const wishes& w, const series& s) {
+  auto r = run_as(s.each, command_of(s));
+  if (w.twice)
+    if (auto again = run_as(s.each, command_of(s));
+        again.inside.hash != r.inside.hash || again.seen != r.seen)
+      r.inside.violation("a second run went another way; add --twice");
+  if (s.each.verbose || !r.clean())
+    tell(r);
+  if (w.shrink
+      && (s.each.bug != nullptr ? chaos::broke(r.seen, s.each.bug->invariant)
+                                : r.seen.verdict == chaos::verdict::broken))
+    shrink(s.each, command_of(s), r);
+  return r;
+}
+
+bool all_hold(const wishes& w, series s) {
   const auto cpu_before = std::clock();
   std::uint64_t bad = 0;
   std::uint64_t faults = 0;
   double simulated = 0;
-  for (t.with.seed = w.first; t.with.seed <= w.last; ++t.with.seed) {
-    const auto command = program + " " + name + " --seed " + std::to_string(t.with.seed) + w.again;
-    auto r = run_as(t, command);
-    if (w.twice)
-      if (auto again = run_as(t, command);
-          again.inside.hash != r.inside.hash || again.seen != r.seen)
-        r.inside.violation("a second run went another way; add --twice");
+  for (auto& seed = s.each.with.seed = w.first; seed <= w.last; ++seed) {
+    auto r = run_seed(w, s);
+    bad += r.clean() ? 0 : 1;
     faults += chaos::faults_done(r.seen).size();
     simulated += r.inside.virtual_seconds;
-    const bool broken = r.seen.verdict == chaos::verdict::broken;
-    if (t.verbose || (t.bug != nullptr ? broken : !r.clean()))
-      tell(r);
-    if (broken && w.shrink)
-      shrink(t, command, r);
-    if (broken && t.bug != nullptr) {
-      std::cout << t.bug->name << " is found by " << name << ", seed " << t.with.seed << ": "
-                << first_broken(r.seen) << std::endl;
-      return 1;
-    }
-    bad += r.clean() || t.bug != nullptr ? 0 : 1;
   }
-  std::cout << name << ": " << w.last - w.first + 1 << " seeds, " << bad << " bad; " << faults
-            << " faults in " << static_cast<int>(simulated) << " simulated s; "
+  std::cout << s.each.scenario.name << ": " << w.last - w.first + 1 << " seeds, " << bad << " bad; "
+            << faults << " faults in " << static_cast<int>(simulated) << " simulated s; "
             << (std::clock() - cpu_before) * 1000 / CLOCKS_PER_SEC << " ms of CPU" << std::endl;
-  return bad;
+  return bad == 0;
+}
+
+bool controls_hold(const series& found) {
+  auto sound = found;
+  sound.each.bug = nullptr;
+  auto calm = found;
+  calm.each.with.only.emplace();
+  return run_seed({}, sound).clean() && run_seed({}, calm).clean();
+}
+
+bool is_found(const wishes& w, series s) {
+  const auto& bug = *s.each.bug;
+  for (auto& seed = s.each.with.seed = w.first; seed <= w.last; ++seed) {
+    if (!chaos::broke(run_seed(w, s).seen, bug.invariant))
+      continue;
+    std::cout << bug.name << " is found by " << s.each.scenario.name << ", seed " << seed << ": "
+              << bug.invariant << std::endl;
+    return !w.controls || controls_hold(s);
+  }
+  std::cout << bug.name << " did not break " << bug.invariant << " in " << s.each.scenario.name
+            << std::endl;
+  return false;
 }
 
 result<int> run_all(const std::string& program, const std::vector<std::string>& args) {
   OR_RETURN(auto w, read_wishes(args));
-  std::vector<trial> all;
-  for (const auto& name : w.scenarios) {
-    auto& t = all.emplace_back(w.like);
+  std::vector<series> all;
+  auto add = [&](const std::string& name, const planted_bug* bug) -> result<void> {
+    auto& t = all.emplace_back(series{program + " " + name + w.again, w.like}).each;
     OR_RETURN(t.scenario, scenario_named(name));
     t.scenario.lasts = w.lasts.value_or(t.scenario.lasts);
     t.scenario.workload.pace = std::max(t.scenario.workload.pace, w.pace);
     t.with.id = "simulated";
     t.with.majority = true;
-  }
-  std::uint64_t bad = 0;
-  for (std::size_t i = 0; i < all.size() && (w.like.bug == nullptr || bad == 0); ++i)
-    bad += run_seeds(w, program, w.scenarios[i], all[i]);
-  if (w.like.bug != nullptr && bad == 0)
-    std::cout << w.like.bug->name << " was not found\n";
-  return (bad == 0) == (w.like.bug == nullptr) ? 0 : 1;
+    t.bug = bug;
+    return {};
+  };
+  for (const auto& bug : w.bugs)
+    for (const auto& name :
+         w.scenarios.empty() ? std::vector{std::string{bug.scenario}} : w.scenarios)
+      CHECK_RETURN(add(name, &bug));
+  if (w.bugs.empty())
+    for (const auto& name : w.scenarios)
+      CHECK_RETURN(add(name, nullptr));
+  bool good = true;
+  for (const auto& s : all)
+    good &= s.each.bug != nullptr ? is_found(w, s) : all_hold(w, s);
+  return good ? 0 : 1;
 }
 
 } // namespace

@@ -14,51 +14,50 @@ using tree_maker = master_rewiring::tree_maker;
 
 // -- the store -----------------------------------------------------------------------------------
 
-/// Keeps writes in the process's memory, as a stream does whose flush was forgotten.
-class buffered_file final : public wal::file {
-public:
-  buffered_file(kernel::process_ptr in, std::shared_ptr<wal::file> real)
-      : in_(std::move(in)), real_(std::move(real)) {}
-  ~buffered_file() override {
-    if (in_->alive())
-      (void)flush();
-  }
-  result<void> write_at(std::uint64_t offset, std::string_view bytes) override {
-    if (offset == 0) // a header
-      return real_->write_at(offset, bytes);
-    if (waiting_.empty())
-      since_ = in_->now();
-    waiting_.emplace_back(offset, bytes);
+/// Writes that wait in the process's memory, as in a stream whose flush was forgotten.
+struct write_buffer {
+  kernel::process_ptr in;
+  std::vector<std::tuple<std::shared_ptr<wal::file>, std::uint64_t, std::string>> waiting{};
+  instant flushed{};
+
+  result<void> flush() {
+    flushed = in->now();
+    for (const auto& [to, offset, bytes] : std::exchange(waiting, {})) {
+      CHECK_RETURN(to->write_at(offset, bytes));
+      CHECK_RETURN(to->sync());
+    }
     return {};
   }
+};
+
+class buffered_file final : public wal::file {
+public:
+  buffered_file(std::shared_ptr<write_buffer> buffer, std::shared_ptr<wal::file> real)
+      : buffer_(std::move(buffer)), real_(std::move(real)) {}
+  result<void> write_at(std::uint64_t offset, std::string_view bytes) override {
+    buffer_->waiting.emplace_back(real_, offset, bytes);
+    return offset == 0 ? buffer_->flush() : result<void>{}; // a new segment's header
+  }
   result<std::string> read_at(std::uint64_t offset, std::uint64_t length) const override {
-    CHECK_RETURN(flush());
+    CHECK_RETURN(buffer_->flush());
     return real_->read_at(offset, length);
   }
-  result<void> sync() override { return in_->now() - since_ < 1s ? real_->sync() : flush(); }
-  result<std::uint64_t> size() const override {
-    CHECK_RETURN(flush());
-    return real_->size();
+  result<void> sync() override {
+    return buffer_->in->now() - buffer_->flushed < 1s ? real_->sync() : buffer_->flush();
   }
+  result<std::uint64_t> size() const override { return real_->size(); }
 
 private:
-  result<void> flush() const {
-    for (const auto& [offset, bytes] : std::exchange(waiting_, {})) {
-      CHECK_RETURN(real_->write_at(offset, bytes));
-    }
-    return real_->sync();
-  }
-  kernel::process_ptr in_;
+  std::shared_ptr<write_buffer> buffer_;
   std::shared_ptr<wal::file> real_;
-  mutable std::vector<std::pair<std::uint64_t, std::string>> waiting_;
-  instant since_{};
 };
 
 class buffered_files final : public wal::file_layer {
 public:
   using opened = result<std::shared_ptr<wal::file>>;
   buffered_files(kernel::process_ptr in, std::shared_ptr<wal::file_layer> real)
-      : in_(std::move(in)), real_(std::move(real)) {}
+      : buffer_(std::make_shared<write_buffer>(write_buffer{std::move(in)}))
+      , real_(std::move(real)) {}
   opened open(const std::string& path) override { return wrap(path, real_->open(path)); }
   opened create(const std::string& path, std::uint64_t size) override {
     return wrap(path, real_->create(path, size));
@@ -82,9 +81,9 @@ private:
   opened wrap(const std::string& path, opened real) {
     if (!real || path.find("/log") == std::string::npos)
       return real;
-    return opened::value_type{std::make_shared<buffered_file>(in_, std::move(*real))};
+    return opened::value_type{std::make_shared<buffered_file>(buffer_, std::move(*real))};
   }
-  kernel::process_ptr in_;
+  std::shared_ptr<write_buffer> buffer_;
   std::shared_ptr<wal::file_layer> real_;
 };
 
@@ -218,36 +217,44 @@ void swallowed_status(const kernel::process_ptr& in, kubelet::settings& k, kerne
   k.api = relay;
 }
 
-void overlooked_deletion(const kernel::process_ptr& in, kubelet::settings& k,
-                         kernel::tree& beside) {
-  auto overlook = [](client::informed::news& news, bool first) {
-    if (first)
-      std::erase_if(news.events, [](const api::event& e) { return e.of->meta.deleted; });
+node_rewiring told_of_pods(const informer_twist& twist) {
+  return [twist](const kernel::process_ptr& in, kubelet::settings& k, kernel::tree& beside) {
+    kernel::stable<client::informer_actor> relay{in};
+    auto spawn = [real = k.pod_informer, twist](const kernel::place& at) {
+      return spawn_twisted_informer(at, real, "pods", twist);
+    };
+    beside.children.push_back(
+      {.name = std::string{relay_name}, .spawn = spawn, .slot = relay.slot()});
+    k.pod_informer = relay;
   };
-  kernel::stable<client::informer_actor> relay{in};
-  beside.children.push_back({.name = std::string{relay_name},
-                             .spawn =
-                               [real = k.pod_informer, overlook](const kernel::place& at) {
-                                 return spawn_twisted_informer(at, real, "pods", {overlook});
-                               },
-                             .slot = relay.slot()});
-  k.pod_informer = relay;
+}
+
+void overlook_deletions(client::informed::news& news, bool first) {
+  if (first)
+    std::erase_if(news.events, [](const api::event& e) { return e.of->meta.deleted; });
 }
 
 } // namespace
 
 std::span<const planted_bug> planted_bugs() {
   static const std::vector<planted_bug> all = {
-    {"unflushed-log", {.files = unflushed_log}},
-    {"stale-read", {.tree = stale_read}},
-    {"lost-event", {.tree = lost_event}},
-    {"hasty-replicaset", controller_at("leader/replicaset", hasty_replica_sets)},
-    {"forceful-statefulset", controller_at("leader/statefulset", forceful_stateful_sets)},
-    {"forgetful-collector",
+    {"unflushed-log", "all-masters", "no-lost-write", {.files = unflushed_log}},
+    {"stale-read", "store", "linearizable", {.tree = stale_read}},
+    {"lost-event", "store", "watches", {.tree = lost_event}},
+    {"hasty-replicaset", "controller-kills", "rollouts",
+     controller_at("leader/replicaset", hasty_replica_sets)},
+    {"forceful-statefulset", "node-partitions", "one-identity",
+     controller_at("leader/statefulset", forceful_stateful_sets)},
+    {"forgetful-collector", "controller-kills", "no-orphans",
      controller_at("leader/garbage-collector/kinds/graph", forgetful_collector)},
-    {"kept-assumptions", {.tree = kept_assumptions}},
-    {"swallowed-status", {}, swallowed_status},
-    {"overlooked-deletion", {}, overlooked_deletion},
+    {"kept-assumptions", "bad-mail", "settles", {.tree = kept_assumptions}},
+    {"hasty-kubelet", "kubelet-kills", "containers-stay", {}, told_of_pods({.empty_for = 500ms})},
+    {"overlooked-deletion",
+     "kubelet-kills",
+     "no-orphans",
+     {},
+     told_of_pods({.edit = overlook_deletions})},
+    {"swallowed-status", "bad-mail", "one-identity", {}, swallowed_status},
   };
   return all;
 }

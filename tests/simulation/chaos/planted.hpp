@@ -11,6 +11,8 @@ namespace troupe::sim {
 
 struct planted_bug {
   std::string_view name;
+  std::string_view scenario;  // a built-in one that finds it
+  std::string_view invariant; // which it breaks there
   master_rewiring masters{};
   node_rewiring nodes{};
 };
