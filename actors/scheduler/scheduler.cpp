@@ -159,7 +159,7 @@ void feed(pointer self, kind of, const api::object& o) {
   if (s.damaged || s.aside.holds(o.meta.uid, o.meta.version))
     return;
   try {
-    sources[of].put(*s.core, o, self->now());
+    sources[of].put(*s.core, o, client::steady(self));
     s.aside.end(o.meta.uid, &o);
   } catch (const unfit& e) {
     set_aside(s, of, o, e.what());
@@ -178,7 +178,7 @@ void withdraw(pointer self, kind of, const api::object& o) {
   auto& s = self->state;
   s.aside.end(o.meta.uid, nullptr);
   note_left(s, of, o);
-  if (!s.damaged && control::thrown_by([&] { sources[of].drop(*s.core, o, self->now()); }))
+  if (!s.damaged && control::thrown_by([&] { sources[of].drop(*s.core, o, client::steady(self)); }))
     s.damaged = true; // the next core never hears of it
 }
 
@@ -250,7 +250,7 @@ void renew_if_due(pointer self) {
 std::vector<decision> decisions(pointer self) {
   auto& s = self->state;
   try {
-    return s.core->decide(s.most, self->now());
+    return s.core->decide(s.most, client::steady(self));
   } catch (const std::exception& e) {
     const auto& pod = s.core->in_hand();
     if (!pod)
@@ -269,7 +269,7 @@ void answer_if_any(pointer self) {
   // Pods would be bound to the wrong nodes by whoever knows only a part.
   if (!s.damaged && std::ranges::all_of(s.all, &followed::whole))
     all = decisions(self);
-  if (all.empty() && self->now() - s.asked < wait_most)
+  if (all.empty() && client::steady(self) - s.asked < wait_most)
     return;
   const auto& known = s.all[pods].known;
   auto weigh = [&](pod_ref& p) {
@@ -292,7 +292,7 @@ void answer_if_any(pointer self) {
 
 void arm(pointer self) {
   auto& s = self->state;
-  auto now = self->now();
+  auto now = client::steady(self);
   auto at = now + wait_most;
   if (auto next = s.core->next(); next && s.asker && !s.damaged)
     at = std::min(at, std::max(*next, now + 1ms));
@@ -318,7 +318,7 @@ void learn(pointer self, const client::informed::news& news) {
 
 void subscribe(pointer self) {
   auto& s = self->state;
-  s.subscribed = self->now();
+  s.subscribed = client::steady(self);
   for (std::size_t i = 0; i < kinds; ++i)
     self->tell(s.with.*sources[i].from, client::inform{self, s.all[i].told});
 }
@@ -344,7 +344,7 @@ scheduler_actor::behavior_type behave(pointer self, scheduler_settings with) {
       self->state.asker.reset();
       self->state.aside.repeat();
       renew_if_due(self);
-      self->state.core->forget_assumed(self->now());
+      self->state.core->forget_assumed(client::steady(self));
       return kernel::done{};
     },
     [self](const decide& m) -> kernel::reply<decided> {
@@ -352,7 +352,7 @@ scheduler_actor::behavior_type behave(pointer self, scheduler_settings with) {
       auto later = self->promise<decided>();
       s.asker = later;
       s.most = m.most;
-      s.asked = self->now();
+      s.asked = client::steady(self);
       renew_if_due(self);
       answer_if_any(self);
       arm(self);
@@ -361,7 +361,7 @@ scheduler_actor::behavior_type behave(pointer self, scheduler_settings with) {
     [self](const unbound& m) {
       for (const auto& uid : m.uids)
         if (!self->state.damaged)
-          self->state.core->bind_failed(uid, self->now());
+          self->state.core->bind_failed(uid, client::steady(self));
       arm(self);
     },
     [self](const why_not& m) -> kernel::reply<reasons_by_node_answer> {
@@ -371,7 +371,7 @@ scheduler_actor::behavior_type behave(pointer self, scheduler_settings with) {
       if (self->state.armed != m.due)
         return; // an earlier one was armed since, and arms the next
       self->state.armed.reset();
-      if (self->now() - self->state.subscribed >= client::inform_every)
+      if (client::steady(self) - self->state.subscribed >= client::inform_every)
         subscribe(self);
       renew_if_due(self); // also on a master that does not lead
       answer_if_any(self);
