@@ -167,6 +167,8 @@ void striker::answered(const victims& sent, const std::vector<result<void>>& ans
   if (std::ranges::any_of(answers, &result<void>::has_value)) {
     ++of_rule.done;
     ++done_;
+  } else {
+    ++unconfirmed_;
   }
 }
 
@@ -194,6 +196,8 @@ void striker::skip(const due_fault& which) {
 void striker::judge(bool all_rules) {
   auto text = std::to_string(done_) + (done_ == 1 ? " fault was done" : " faults were done")
               + (skipped_ > 0 ? " and " + std::to_string(skipped_) + " skipped." : ".");
+  if (unconfirmed_ > 0)
+    text += " Another " + std::to_string(unconfirmed_) + " got no answer, and may have been done.";
   bool all = true;
   for (std::size_t i = 0; i < stage_.scenario.faults.size(); ++i) {
     const auto found = rules_.find(i);

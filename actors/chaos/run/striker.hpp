@@ -78,6 +78,7 @@ private:
   std::map<std::size_t, tally> rules_; // those that were due
   std::size_t done_ = 0;
   std::size_t skipped_ = 0;
+  std::size_t unconfirmed_ = 0;
   std::string obstacle_;
   std::string refusal_;
 };

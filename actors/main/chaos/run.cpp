@@ -5,6 +5,7 @@
 #include "actors/chaos/observers/all.hpp"
 #include "actors/chaos/record/record.hpp"
 #include "actors/chaos/report/report.hpp"
+#include "actors/chaos/report/words.hpp"
 #include "actors/main/chaos/wishes.hpp"
 #include "actors/main/commands/interruption.hpp"
 #include "actors/main/program.hpp"
@@ -42,14 +43,6 @@ chaos::observers observers_and_publisher(chaos::stage& s) {
   auto out = chaos::all_observers(s);
   out.push_back(chaos::make_publisher(s));
   return out;
-}
-
-const chaos::finding* first_break(const outcome& o) {
-  const chaos::finding* first = nullptr;
-  for (const auto& f : o.findings)
-    if (f.is == chaos::standing::broken && (first == nullptr || f.at < first->at))
-      first = &f;
-  return first;
 }
 
 /// The runs of one command.

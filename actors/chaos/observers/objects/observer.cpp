@@ -212,12 +212,13 @@ private:
     const auto gaps = mirror_.gaps() == 0 ? ""
                                           : " The watches had " + counted(mirror_.gaps(), "gap")
                                               + ", where only the outcome was seen.";
+    const auto& load = stage_.scenario.workload; // without one there may be nothing to check
     auto give = [&](const char* invariant, std::int64_t cases, const std::string& held,
                     const char* otherwise) {
-      if (cases == 0)
-        stage_.journal.unchecked(invariant, otherwise);
-      else
+      if (cases > 0)
         stage_.journal.held(invariant, held + gaps);
+      else if (!load.applications.empty() || !load.manifests.empty())
+        stage_.journal.unchecked(invariant, otherwise);
     };
     give(bound_once, bindings_.bindings(),
          "In " + counted(bindings_.bindings(), "binding")
