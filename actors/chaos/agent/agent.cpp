@@ -308,9 +308,9 @@ void carry_out(agent_ptr self, const order& o) {
   auto prepared = self->state.prepared.extract(o.id);
   if (o.what == order::verb::withdraw)
     return settle(self, o, agent_report{});
-  if (!prepared)
+  if (!prepared) // an earlier life may have done it, so it must not be ordered again
     return settle(self, o,
-                  failure{.reason = reason::unavailable,
+                  failure{.reason = reason::timeout,
                           .message = "the order came too late, or the process has restarted"});
   const auto& f = prepared.mapped().first;
   if (f.kind == fault_kind::kill_container)

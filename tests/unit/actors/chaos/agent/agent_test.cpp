@@ -115,7 +115,7 @@ TEST_CASE_FIXTURE(ward, "chaos agent: an order counts once, and not when it is l
   CHECK(!give({.what = verb::prepare, .id = 7, .of = f}));
   REQUIRE(give({.what = verb::prepare, .id = 8, .of = f}));
   time.advance(prepared_for);
-  CHECK(give({.what = verb::strike, .id = 8}).error().reason == reason::unavailable);
+  CHECK(give({.what = verb::strike, .id = 8}).error().reason == reason::timeout);
   CHECK(give({})->coming.empty());
 
   REQUIRE(time.process->kill("victim"));
