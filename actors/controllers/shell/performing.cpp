@@ -1,5 +1,6 @@
 // From a key's plan to its writes, and what follows when they succeed or fail.
 #include "actors/controllers/shell/guard.hpp"
+#include "actors/controllers/shell/questions.hpp"
 #include "actors/controllers/shell/reconciling.hpp"
 #include "actors/controllers/shell/recount.hpp"
 #include "actors/controllers/shell/subject.hpp"
