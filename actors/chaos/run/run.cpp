@@ -284,6 +284,8 @@ private:
                     : is_cut_short()              ? "it ended before the first"
                                      : "none is due within " + span_text(scenario_.lasts)
                                          + "; choose a longer --for"));
+      else if (const auto lost = striker_->without_victim(); !lost.empty())
+        complain(lost);
       clean_up();
     });
   }

@@ -193,6 +193,14 @@ void striker::skip(const due_fault& which) {
   stage_.journal.note(event_of(b, {}));
 }
 
+std::string striker::without_victim() const {
+  for (const auto& [i, rule] : rules_)
+    if (rule.done == 0 && (rule.why == no_such_process || rule.why == no_such_actor))
+      return describe(stage_.scenario.faults[i]) + " was never done: " + rule.why
+             + "; `troupe top` lists the processes and actors";
+  return {};
+}
+
 void striker::judge(bool all_rules) {
   auto text = std::to_string(done_) + (done_ == 1 ? " fault was done" : " faults were done")
               + (skipped_ > 0 ? " and " + std::to_string(skipped_) + " skipped." : ".");

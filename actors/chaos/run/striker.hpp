@@ -34,6 +34,8 @@ public:
   const std::string& obstacle() const { return obstacle_; }
   /// Why no fault can be done at all, as without the permission; empty: nothing says so.
   const std::string& refusal() const { return refusal_; }
+  /// Names a rule that had its turn and never found a victim, as after a typing error; or empty.
+  std::string without_victim() const;
   /// Gives `faults-done` its finding, which names the rules that never struck. Without
   /// `all_rules`, only those that had their turn.
   void judge(bool all_rules);

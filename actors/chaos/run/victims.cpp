@@ -182,7 +182,7 @@ std::string hopeless(const picture& now, const fault_rule& rule, const std::stri
   auto whoever_leads = rule;
   if (rule.process == "leader" || rule.process == "follower")
     whoever_leads.process = "master";
-  std::string why = "the cluster has no such process";
+  std::string why = no_such_process;
   for (const auto& p : now.processes) {
     if (!fits(p, whoever_leads, now.leader))
       continue;
@@ -230,7 +230,7 @@ result<victims> choose(const picture& now, const fault_rule& rule, const planned
   if (why.empty())
     why = out.remark;
   if (why.empty())
-    why = rule.actor.empty() ? "there is no such process" : "no such actor can take this fault";
+    why = rule.actor.empty() ? "there is no such process" : no_such_actor;
   return in_the_way(why);
 }
 

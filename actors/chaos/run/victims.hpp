@@ -10,6 +10,10 @@
 
 namespace troupe::chaos {
 
+/// The reasons when a rule's patterns match nothing.
+inline constexpr const char* no_such_process = "the cluster has no such process";
+inline constexpr const char* no_such_actor = "no such actor can take this fault";
+
 /// `*` stands for any characters but the slash, `**` for any.
 bool matches(std::string_view pattern, std::string_view text);
 /// A candidate's place in the draw; the least is first.

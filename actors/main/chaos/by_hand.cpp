@@ -79,7 +79,6 @@ result<int> strike_by_hand(const common_options& common, const strike_wishes& o)
   for (auto& peer : what.peers) {
     CHECK_RETURN(resolve_name(peer, now));
   }
-  CHECK_RETURN(chaos::check_majority(now, what));
   CHECK_RETURN(confirm(on, o, now, chaos::describe(what)));
   CHECK_RETURN(world.await<void>([&](const chaos::then<void>& done) { world.strike(what, done); }));
   std::cout << "done: " << chaos::describe(what) << std::endl;
@@ -126,7 +125,8 @@ result<int> heal_by_hand(const common_options& common, const strike_wishes& o) {
   const auto healed = told.value("healed", json::array());
   const auto unreached = told.value("unreached", json::array());
   for (const auto& one : healed)
-    if (auto f = chaos::read_fault(one)) {
+    if (auto f = chaos::read_fault(one);
+        f && !(thawed > 0 && f->kind == chaos::fault_kind::freeze_process)) {
       f->lasts = 0s;
       std::cout << "ended: " << chaos::describe(*f) << "\n";
     }
@@ -148,7 +148,7 @@ void print_faults(const chaos::picture& now) {
   };
   row("PROCESS", "ROLE", "FAULTS");
   for (const auto& p : now.processes) {
-    auto state = p.silent.empty() ? "" : "does not answer: " + p.silent;
+    auto state = p.silent.empty() ? "" : "unknown, perhaps frozen or down (" + p.silent + ")";
     for (const auto& f : p.faults)
       state += (state.empty() ? "" : "; ") + chaos::describe(f) + (f.lasts > 0s ? " more" : "");
     const auto* of_master = p.name == now.leader ? "leader" : "follower";
@@ -215,7 +215,8 @@ command chaos_status_command(options& line) {
 command chaos_strike_command(options& line) {
   auto o = std::make_shared<strike_wishes>();
   line.add("fault", o->fields["do"], "one of `troupe chaos list`").required();
-  line.add("victim", o->victim, "PROCESS, PROCESS/PATH, leader, or leader/NAME").required();
+  line.add("victim", o->victim, "PROCESS, PROCESS/PATH, leader, or a controller as leader/NAME")
+    .required();
   line.add("--peers", o->peers, "the other ends of its links (default: all)").split_at_commas();
   o->add_ways(line);
   line.add("--by", o->fields["by"], "of a delay, or of a clock: --by=-2h");

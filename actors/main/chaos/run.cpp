@@ -22,14 +22,14 @@ namespace {
 using chaos::outcome;
 using chosen_faults = std::optional<chaos::fault_numbers>;
 
-/// Takes one SIGINT or SIGTERM that an `interruption` holds back.
-bool take_interrupt() {
+/// Takes one SIGINT or SIGTERM that an `interruption` holds back, and gives its number; 0: none.
+int take_interrupt() {
   sigset_t which;
   sigemptyset(&which);
   sigaddset(&which, SIGINT);
   sigaddset(&which, SIGTERM);
   const timespec at_once{};
-  return sigtimedwait(&which, nullptr, &at_once) > 0;
+  return std::max(sigtimedwait(&which, nullptr, &at_once), 0);
 }
 
 std::string new_run_id() {
@@ -53,6 +53,7 @@ struct session {
   std::string data_dir; // for the command that repeats a run
   std::uint32_t runs = 0;
   std::uint32_t interrupts = 0;
+  bool terminated = false; // by SIGTERM, as when a CI job runs out of time
 
   void say(const std::string& line) const {
     if (!wishes.quiet)
@@ -61,7 +62,12 @@ struct session {
 
   result<outcome> once(const chosen_faults& only, bool with_progress) {
     chaos::remote_world world{on.reach};
-    CHECK_RETURN(world.connect());
+    OR_RETURN(auto now, world.connect());
+    if (const auto* spared = now.find(wishes.spare);
+        !wishes.spare.empty() && (spared == nullptr || !spared->master))
+      return failure{.reason = reason::bad_request,
+                     .message = "--spare: no master is called '" + wishes.spare
+                                + "'; `troupe chaos status` lists them"};
     std::optional<outcome> out;
     std::unique_ptr<chaos::run> run;
     auto progress = [&](const chaos::event& e) {
@@ -69,7 +75,9 @@ struct session {
         say(chaos::progress_line(run->so_far(), e));
     };
     std::function<void()> listen = [&] {
-      if (take_interrupt() && ++interrupts == 1) {
+      const auto signal = take_interrupt();
+      terminated = terminated || signal == SIGTERM;
+      if (signal != 0 && ++interrupts == 1) {
         say("stopping: the faults are healed and the cluster is judged; Ctrl-C again ends at once");
         run->stop();
       }
@@ -91,7 +99,7 @@ struct session {
     world.run_until([&] { return out || interrupts > 1; });
     if (!out)
       return failure{.message = "interrupted; faults in force end by themselves, or with `troupe "
-                                "chaos heal`, and the next run removes this one's namespace"};
+                                "chaos heal`, and a later run removes this one's namespace"};
     return std::move(*out);
   }
 
@@ -108,7 +116,7 @@ struct session {
         out = next;
       broken += first != nullptr ? 1 : 0;
     }
-    if (runs > 1)
+    if (wishes.times > 1)
       add_remark(out, "With this seed, " + std::to_string(broken) + " of " + std::to_string(runs)
                         + " runs failed.");
     return out;
@@ -194,6 +202,10 @@ result<int> run_chaos(const common_options& common, run_wishes o) {
   OR_RETURN(auto out, all.repeatedly(only));
   if (o.shrink && first_break(out) != nullptr) {
     OR_RETURN(out, all.shrunk(std::move(out)));
+  }
+  if (all.terminated && out.verdict == chaos::verdict::held) {
+    out.verdict = chaos::verdict::undecided;
+    out.trouble = "it was ended by SIGTERM before its time";
   }
   std::cout << (o.format == "json" ? chaos::json_report(out) : chaos::text_report(out))
             << std::flush;

@@ -25,7 +25,7 @@ NEEDLE = """for: 5s
 needs: {masters: 3, majority: true}
 workload: {clients: 1}
 faults:
-  - {do: kill-actor, actor: leader/scheduler, at: 0s, every: 1s}
+  - {do: kill-actor, actor: leader/deployment, at: 0s, every: 1s}
   - {do: kill-process, process: all-masters, at: 1500ms, for: 4s}
 expect: {writeWithin: 3s}
 """
@@ -77,7 +77,7 @@ def test_faults_by_hand_keep_a_majority_and_can_be_healed(cluster):
     assert refused.returncode == 1 and "--majority" in refused.stderr
     assert chaos(cluster.dir, "freeze", "node-1", "--for", "5m").returncode == 0
     until(lambda: troubled(cluster) == [leader, "node-1"], 30, "both faults show")
-    assert "ended: freeze node-1" in chaos(cluster.dir, "heal").stdout
+    assert chaos(cluster.dir, "heal").stdout.count("ended: freeze node-1") == 1
     until(lambda: not troubled(cluster), 30, "no fault is left")
 
 
@@ -128,6 +128,25 @@ def test_a_fault_ends_though_its_command_is_killed(cluster, tmp_path):
         assert any("cut the links" in line for line in run.stderr)
     assert troubled(cluster)
     until(lambda: not troubled(cluster), 30, "the cut ends")
+
+
+@three_masters
+def test_a_run_that_was_not_what_its_user_meant_does_not_pass(cluster, tmp_path):
+    spared = chaos(cluster.dir, "run", "mixed", "--spare", "mastr-1")
+    assert spared.returncode == 2 and "mastr-1" in spared.stderr
+    file = tmp_path / "scenario.yaml"
+    good = "for: 1m\nfaults:\n- {do: kill-actor, actor: leader/job, at: 0s, every: 1s}\n"
+    mistyped = "workload: {manifests: [{apiVersion: v1, kind: ConfigMap, metadata: {name: x}, dta: 1}]}"
+    for more, says in [("- {do: kill-actor, process: worker-*, at: 0s}", "never done"), (mistyped, "dta")]:
+        file.write_text(good + more)
+        done = chaos(cluster.dir, "run", file, "--for", "1s")
+        assert done.returncode == 1 and done.stdout.startswith("Undecided") and says in done.stdout, done.stdout
+    file.write_text(good)
+    with subprocess.Popen(words(cluster.dir, "run", file, "--kubeconfig", cluster.kubeconfig), text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.PIPE) as run:
+        assert any("kill the actor" in line for line in run.stderr)
+        run.terminate()
+        assert "SIGTERM" in run.communicate(timeout=120)[0] and run.returncode == 1
 
 
 @pytest.mark.long

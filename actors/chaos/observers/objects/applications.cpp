@@ -121,7 +121,8 @@ void applications::create_manifest(std::size_t index, const then<void>& done) {
            auto target = collection_in(*found, version, kind_name, stage_.ns);
            if (!target)
              return done(about(what, target.error()));
-           insist({.method = "POST", .target = *target, .body = body}, created);
+           insist({.method = "POST", .target = *target + "?fieldValidation=Strict", .body = body},
+                  created);
          });
 }
 
