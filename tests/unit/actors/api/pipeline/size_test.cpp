@@ -61,6 +61,7 @@ TEST_CASE("size: resource names are limited over all maps, but what is stored ma
     auto& requests = pod["spec"]["volumes"][0]["ephemeral"]["volumeClaimTemplate"]["spec"];
     pod["spec"]["volumes"][0]["name"] = "v";
     requests["accessModes"] = {"ReadWriteOnce"};
+    requests["volumeMode"] = "Filesystem"; // the default, which a stored object has
     requests["resources"]["requests"]["storage"] = "1";
     for (int i = 1; i < count; ++i)
       requests["resources"][i % 2 == 0 ? "requests" : "limits"]["a/" + std::to_string(i)] = "1";
@@ -78,7 +79,8 @@ TEST_CASE("size: resource names are limited over all maps, but what is stored ma
                            .value = api::encode(made.body)}}});
   auto stored = w.get("", "v1", "pods", "default", "a").body;
   stored["metadata"]["labels"]["a"] = "b";
-  CHECK(w.put("", "v1", "pods", stored).code == 200);
+  auto changed = w.put("", "v1", "pods", stored);
+  CHECK_MESSAGE(changed.code == 200, changed.message());
 }
 
 } // namespace
