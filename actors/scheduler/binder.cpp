@@ -26,6 +26,7 @@ struct binder_state {
   control::outbox out;
   std::size_t under_way = 0;
   bool asking = false;
+  bool lost = false; // an answer, with pods that the scheduler now takes for bound
   control::event_book book{4096};
   random_source random;
   std::deque<control::emit> said;
@@ -35,6 +36,7 @@ struct binder_state {
 using binder_pointer = kernel::self_ptr<binder_actor, binder_state>;
 
 void ask_for_more(binder_pointer self);
+void start(binder_pointer self);
 
 /// `bytes`: of the pod that it changes.
 void send(binder_pointer self, const control::action& a, std::size_t bytes,
@@ -197,11 +199,17 @@ void ask_for_more(binder_pointer self) {
   auto& s = self->state;
   if (s.asking || s.under_way + s.with.batch > s.with.binds_at_once || !self->fence())
     return;
+  if (s.lost) { // it is to forget them, but not those that are still being bound
+    if (s.under_way == 0)
+      start(self);
+    return;
+  }
   s.asking = true;
   self->ask(s.with.scheduler, decide{s.with.batch}, decide_deadline)
     .then([self](const result<decided>& r) {
       self->state.asking = false;
       if (!r) {
+        self->state.lost = true;
         self->after(retry_after, proceed{});
         return;
       }
@@ -224,10 +232,11 @@ void start(binder_pointer self) {
   self->ask(self->state.with.scheduler, begin{}, decide_deadline)
     .then([self](const result<kernel::done>& r) {
       self->state.asking = false;
+      self->state.lost = !r;
       if (r)
         ask_for_more(self);
       else
-        start(self);
+        self->after(retry_after, proceed{});
     });
 }
 

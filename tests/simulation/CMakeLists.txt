@@ -48,6 +48,8 @@ add_executable(simulation_chaos chaos/main.cpp chaos/trial.cpp chaos/api_door.cp
 troupe_unity(simulation_chaos "")
 target_link_libraries(simulation_chaos PRIVATE tests_planted actors_chaos_agent chaos_run chaos_observers chaos_report)
 add_test(NAME simulation_chaos COMMAND simulation_chaos mixed --twice)
+add_test(NAME simulation_lost_decisions
+  COMMAND simulation_chaos ${CMAKE_CURRENT_SOURCE_DIR}/chaos/lost-decisions.yaml --seed 1)
 # The other bugs take several seeds: tests/scripts.toml has a long test of all.
 foreach(bug unflushed-log stale-read lost-event hasty-replicaset forceful-statefulset hasty-kubelet)
   add_test(NAME simulation_finds_${bug} COMMAND simulation_chaos --bug ${bug} --seeds 1..20)
