@@ -1,8 +1,7 @@
 // `troupe`: reads the command line and calls the command.
-#include "actors/main/program.hpp"
-
 #include "actors/main/commands/kube_apiserver.hpp"
 #include "actors/main/process/output.hpp"
+#include "actors/main/subcommands.hpp"
 #include "runtime/host/memory.hpp"
 
 #include <CLI/CLI.hpp>

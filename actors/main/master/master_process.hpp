@@ -20,6 +20,7 @@
 #include "actors/main/master/status.hpp"
 #include "actors/main/process/host_process.hpp"
 #include "actors/main/process/trace_of_all.hpp"
+#include "config/base/finding.hpp"
 
 namespace troupe::program {
 
@@ -121,6 +122,7 @@ private:
   std::shared_ptr<fairness::board> flows_ = std::make_shared<fairness::board>();
   std::shared_ptr<meters::access> meters_ = std::make_shared<meters::access>();
   front::observers_ptr observers_ = std::make_shared<front::observers>();
+  checkup::checks checks_; // its parts add theirs while it is assembled
   std::unique_ptr<http::server> https_;
   std::unique_ptr<http::server> console_; // null: no port of its own
 };

@@ -24,6 +24,7 @@
 #include "actors/names/start.hpp"
 #include "actors/network/drivers.hpp"
 #include "actors/usage/meter.hpp"
+#include "config/base/finding.hpp"
 #include "config/pki/cluster.hpp"
 #include "config/pki/files.hpp"
 
@@ -117,6 +118,7 @@ private:
   container_runtime runtime_;
   node_kubelet kubelet_{with_, runtime_};
   std::unique_ptr<http::server> https_;
+  checkup::checks checks_; // its parts add theirs while it is assembled
 };
 
 http::response node::import_image(const http::request& what) {
