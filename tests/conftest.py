@@ -11,6 +11,7 @@ import pytest
 from tests.harness import Client, Cluster, Users, until
 from tests.harness.clusters import Keeper, shape_of, shared_shape
 from tests.harness.hosts import leave_host
+from tests.harness.site import Site
 
 pytest_plugins = ["tests.runner.plugin"]
 signal.signal(signal.SIGTERM, signal.default_int_handler)  # ends the session, and so its clusters
@@ -55,6 +56,15 @@ def user(admin: Client, namespace: str) -> Iterator[Users]:
 def tenant(user: Users) -> Client:
     """The client of a user who has the role `edit` in the namespace."""
     return user(role="edit")
+
+
+@pytest.fixture
+def site(request: pytest.FixtureRequest) -> Iterator[Site]:
+    """Machines that share nothing. The test's own network is their router. Mark the test `root`."""
+    with contextlib.closing(Site()) as made:
+        yield made
+        if request.node.stash.get(failed, False):
+            print(made.logs())
 
 
 @pytest.hookimpl(tryfirst=True)
