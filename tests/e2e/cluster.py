@@ -48,8 +48,12 @@ def within(took, bar, what):
     expect(took <= limit, f"{what} took {took:.2f} s, more than {limit} s (the bar is {bar} s)")
 
 
+SLOWNESS = float(os.environ.get("TROUPE_SLOWNESS", "1"))  # of an emulated machine: deadlines are so many times as long
+
+
 def until(fact, within, what):
     """Polls fact() until it is true; returns its value. Fails with what was seen last."""
+    within *= SLOWNESS
     deadline = time.monotonic() + within
     seen = None
     while True:
@@ -60,9 +64,9 @@ def until(fact, within, what):
         except (Failed, OSError, subprocess.CalledProcessError, json.JSONDecodeError, KeyError, IndexError) as why:
             seen = why
         if time.monotonic() > deadline:
-            raise Failed(f"{what}: not within {within} s; last seen: {str(seen)[:600]}")
+            raise Failed(f"{what}: not within {within:g} s; last seen: {str(seen)[:600]}")
         waited = time.monotonic() - (deadline - within)
-        time.sleep(min(max(0.02, waited / 5), 0.5))  # kubectl without a pause takes a core from what is waited for
+        time.sleep(min(max(0.02, waited / 5), 0.5 * SLOWNESS))  # kubectl without a pause takes a core from what is waited for
 
 
 class Result:

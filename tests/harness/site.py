@@ -20,7 +20,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from cluster import ROOT, TROUPE, Failed, example_images, until
+from cluster import ROOT, SLOWNESS, TROUPE, Failed, example_images, until
 
 LAN = "10.223.0.0/24"
 DATA = "/var/lib/troupe"  # on each machine, with master/ and node/
@@ -56,9 +56,11 @@ def _remove_group(group: Path) -> bool:
 
 
 class Machine:
-    """`environment` is that of all its commands. `root`: the system that it boots, which it does not change."""
+    """`environment` is that of all its commands. `root`: the system that it boots, which it does not change.
+    `systemd`: that system's systemd is its first process; take a root of tests/harness/packages.py."""
 
-    def __init__(self, site: "Site", name: str, address: str, lan: str, root: str) -> None:
+    def __init__(self, site: "Site", name: str, address: str, lan: str, root: str, systemd: bool = False) -> None:
+        self.systemd = systemd
         self.site, self.name, self.address, self.lan, self.root = site, name, address, lan, root
         self.dir = Path(tempfile.mkdtemp(prefix="machine-", dir=site.dir))
         self.environment = {"HOME": "/home/admin", "LANG": "C.UTF-8",
@@ -70,13 +72,14 @@ class Machine:
         self._groups: list[Path] = []
 
     def boot(self) -> None:
-        """Switches it on with today's name, address and lan. Nothing of Troupe starts by itself."""
+        """Switches it on with today's name, address and lan. Without systemd nothing starts by itself."""
         self._groups.extend(_new_groups())
         self._first = subprocess.Popen(
             ["sh", "-ec", 'for g in $OWN_GROUPS; do echo $$ >$g/cgroup.procs; done; exec "$@"', "boot", "unshare",
              "--net", "--mount", "--pid", "--uts", "--ipc", "--cgroup", "--kill-child",
              f"{ROOT}/tests/harness/boot-machine", self.dir, self.root, self.name, ROOT],
-            env=dict(os.environ, OWN_GROUPS=" ".join(map(str, self._groups))),
+            env=dict(os.environ, OWN_GROUPS=" ".join(map(str, self._groups)),
+                     WITH_SYSTEMD="yes" if self.systemd else "no"),
             stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         if self._first.stdout is None or self._first.stdout.readline() != b"up\n":
             raise Failed(f"{self.name} did not boot")
@@ -86,6 +89,11 @@ class Machine:
         self.ip("link set lo up")
         self.ip("link set eth0 up")
         self.move(self.address, self.lan)
+        if self.systemd and self._first.stdin:
+            self._first.stdin.write(b"go\n")
+            self._first.stdin.flush()
+            until(lambda: self.attempt("systemctl", "is-system-running", "--wait").stdout.strip() in
+                  ("running", "degraded"), PATIENCE, f"the systemd of {self.name} has booted")
 
     def move(self, address: str, lan: str | None = None) -> None:
         """Gives it another address, at once if it is on."""
@@ -118,6 +126,12 @@ class Machine:
         shutil.copy(program, self.path(name + ".new"))
         self.path(name + ".new").rename(self.path(name))
 
+    def upload(self, file: str | Path) -> str:
+        """Copies it into /var/tmp there, and returns that path."""
+        there = f"/var/tmp/{Path(file).name}"
+        shutil.copy(file, self.path(there))
+        return there
+
     def inside(self, *command: str) -> list[str]:
         return ["nsenter", "-t", str(self.pid), "-n", "-m", "-p", "-u", "-i", "-C", "--",
                 "sh", "-ec", self._join_groups() + 'cd; exec "$@"', "sh", *command]
@@ -129,7 +143,7 @@ class Machine:
 
     def attempt(self, *command: str, stdin: str = "", timeout: float = PATIENCE) -> subprocess.CompletedProcess[str]:
         return subprocess.run(self.inside(*command), env=self.environment, input=stdin, capture_output=True,
-                              text=True, errors="replace", timeout=timeout)
+                              text=True, errors="replace", timeout=timeout * SLOWNESS)
 
     def run(self, *command: str, **more: Any) -> str:
         """What the command prints. Raises Failed unless it ends with 0."""
@@ -158,7 +172,7 @@ class Machine:
         if process.poll() is None:
             for child in Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split():
                 os.kill(int(child), how)
-        return process.wait(PATIENCE)
+        return process.wait(PATIENCE * SLOWNESS)
 
     def log(self, label: str) -> str:
         return (self.dir / f"{label}.log").read_text(errors="replace")
@@ -226,9 +240,10 @@ class Site:
         return self._switches[lan]
 
     def machine(self, name: str, address: str | None = None, lan: str = LAN, root: str = "/",
-                program: str | None = TROUPE) -> Machine:
+                program: str | None = TROUPE, systemd: bool = False) -> Machine:
         """A new machine that is on, with kubectl and that program as `troupe`. Addresses are .11, .12 and so on."""
-        made = Machine(self, name, address or str(ipaddress.ip_network(lan)[11 + len(self.machines)]), lan, root)
+        address = address or str(ipaddress.ip_network(lan)[11 + len(self.machines)])
+        made = Machine(self, name, address, lan, root, systemd)
         self.machines.append(made)
         made.boot()
         if program:
@@ -238,6 +253,9 @@ class Site:
         return made
 
     def logs(self) -> str:
+        for machine in self.machines:
+            if machine.systemd and machine.pid:
+                (machine.dir / "journal.log").write_text(machine.attempt("journalctl", "-u", "troupe-*").stdout)
         return "\n".join(f"== {machine.name}: {log.stem}\n" + "\n".join(machine.log(log.stem).splitlines()[-30:])
                          for machine in self.machines for log in sorted(machine.dir.glob("*.log")))
 
