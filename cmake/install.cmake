@@ -1,5 +1,5 @@
 # What `cmake --install build/release` puts below CMAKE_INSTALL_PREFIX: the program, its units, man page,
-# completion, pages, and a directory for settings. scripts/package makes a Debian package of the same.
+# completion, pages, and a directory for settings. scripts/package packs the same.
 include(GNUInstallDirs)
 
 install(TARGETS troupe RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})

@@ -1,4 +1,4 @@
-# Every third-party library, all from Debian 12 packages (scripts/install-packages installs them).
+# Every third-party library, all from packages of Debian 12 or 13 (scripts/install-packages installs them).
 find_package(Threads REQUIRED)
 find_library(CAF_CORE caf_core REQUIRED)  # Debian's libcaf-dev ships no CMake package
 add_library(CAF::core INTERFACE IMPORTED)
