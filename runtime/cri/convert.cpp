@@ -164,7 +164,7 @@ wire::LinuxContainerResources to_wire(const runtime::resources& limits) {
   return out;
 }
 
-wire::ContainerConfig to_wire(const runtime::container_config& config) {
+wire::ContainerConfig to_wire(const runtime::container_config& config, bool oom_kills_container) {
   wire::ContainerConfig out;
   out.mutable_metadata()->set_name(config.name);
   out.mutable_metadata()->set_attempt(config.attempt);
@@ -202,6 +202,8 @@ wire::ContainerConfig to_wire(const runtime::container_config& config) {
   out.set_stdin_once(config.input_once);
   out.set_tty(config.tty);
   *out.mutable_linux()->mutable_resources() = to_wire(config.resources);
+  if (oom_kills_container)
+    (*out.mutable_linux()->mutable_resources()->mutable_unified())["memory.oom.group"] = "1";
   fill(config.security, *out.mutable_linux()->mutable_security_context());
   return out;
 }

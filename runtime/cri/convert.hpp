@@ -9,7 +9,9 @@ namespace troupe::cri {
 namespace wire = ::runtime::v1;
 
 wire::PodSandboxConfig to_wire(const runtime::sandbox_config& config);
-wire::ContainerConfig to_wire(const runtime::container_config& config);
+/// `oom_kills_container`: see cri::options.
+wire::ContainerConfig to_wire(const runtime::container_config& config,
+                              bool oom_kills_container = false);
 wire::LinuxContainerResources to_wire(const runtime::resources& limits);
 
 runtime::sandbox_status from_wire(const wire::PodSandboxStatus& status);

@@ -50,6 +50,7 @@ class cri_driver final : public runtime::driver {
 public:
   explicit cri_driver(options with)
       : limits_(with.deadlines)
+      , oom_kills_container_(with.oom_kills_container)
       , channel_(connect(with.socket))
       , runtime_(wire::RuntimeService::NewStub(channel_))
       , images_(wire::ImageService::NewStub(channel_)) {}
@@ -147,7 +148,7 @@ public:
                       const runtime::sandbox_config& sandbox, runtime::reply<std::string> to) {
     wire::CreateContainerRequest request;
     request.set_pod_sandbox_id(std::move(sandbox_id));
-    *request.mutable_config() = to_wire(config);
+    *request.mutable_config() = to_wire(config, oom_kills_container_);
     *request.mutable_sandbox_config() = to_wire(sandbox);
     if (!sandbox.own_users)
       return send(std::move(request), std::move(to));
@@ -402,6 +403,7 @@ private:
   }
 
   runtime::deadlines limits_;
+  bool oom_kills_container_;
   std::shared_ptr<grpc::Channel> channel_;
   std::unique_ptr<wire::RuntimeService::Stub> runtime_;
   std::unique_ptr<wire::ImageService::Stub> images_;

@@ -63,7 +63,10 @@ result<void> start_runtime(const settings::node& with, container_runtime& to) {
     OR_RETURN(to.own, containerd::start(o));
     socket = to.own->socket();
   }
-  to.driver = cri::make_driver({.socket = socket, .deadlines = {.request = with.runtime_timeout}});
+  auto unified = runtime::examine_machine().cgroups == runtime::cgroup_layout::unified;
+  to.driver = cri::make_driver({.socket = socket,
+                                .deadlines = {.request = with.runtime_timeout},
+                                .oom_kills_container = unified && !with.single_process_oom_kill});
   if (to.own) {
     to.preparing = std::jthread{bring_pause_image, std::ref(*to.own), std::ref(*to.driver)};
   } else {

@@ -27,6 +27,14 @@ TEST_CASE("cri: who the processes are and what confines them") {
   CHECK(wired().supplemental_groups_policy() == wire::Strict);
 }
 
+TEST_CASE("cri: an out-of-memory kill takes the whole container only where that is asked for") {
+  troupe::runtime::container_config config{.resources = {.memory_bytes = 1 << 20}};
+  CHECK(to_wire(config, false).linux().resources().unified().empty());
+  auto whole = to_wire(config, true).linux().resources();
+  CHECK(whole.unified().at("memory.oom.group") == "1");
+  CHECK(whole.memory_limit_in_bytes() == 1 << 20);
+}
+
 TEST_CASE("cri: no two sandboxes have the same users, also after a restart") {
   wire::ListPodSandboxResponse all;
   auto add = [&](std::uint32_t first) {
