@@ -43,8 +43,9 @@ void answer_json(const http::responder& to, std::string text) {
 /// This one and all that it has had a link with: masters first, then by name.
 std::vector<std::string> known_processes(gateway_ptr self) {
   std::set<std::pair<bool, std::string>> sorted{{false, self->process().name()}};
-  for (const auto& link : self->state.with.links->status())
-    sorted.emplace(link.peer.role != kernel::role::master, link.peer.name);
+  const auto& with = self->state.with;
+  for (const auto& [name, link] : kernel::by_process(*with.links, with.is_master))
+    sorted.emplace(link.peer.role != kernel::role::master, name);
   std::vector<std::string> out;
   out.reserve(sorted.size());
   for (const auto& [is_node, name] : sorted)
@@ -60,7 +61,9 @@ result<void> check_known(const std::vector<std::string>& known, const std::strin
 }
 
 agent_actor agent_of(gateway_ptr self, const std::string& process) {
-  return self->state.with.links->import <agent_actor>(process, agent_portal);
+  const auto& with = self->state.with;
+  return with.links->import <agent_actor>(
+    kernel::link_name_of(*with.links, with.is_master, process), agent_portal);
 }
 
 /// The leader's knowledge of each member, with what that one says of itself.

@@ -4,6 +4,7 @@
 
 #include "actors/api/http/server.hpp"
 #include "actors/debug/agent.hpp"
+#include "actors/kernel/links/names.hpp"
 #include "actors/storage/peer.hpp"
 
 namespace troupe::debug {
@@ -19,6 +20,7 @@ struct gateway_dependencies {
   kernel::links* links = nullptr; // outlives the actor
   storage::peer_actor replica;
   who_leads leadership;
+  kernel::master_test is_master{};
 };
 
 /// For the root of a master.

@@ -132,13 +132,16 @@ kernel::reply<proposed> take_proposal(host_ptr self, const propose& m) {
 }
 
 void connection_stands(host_ptr self, const kernel::identity& peer) {
+  if (peer.role != kernel::role::master)
+    return; // a node may have a master's name
   self->state.membership.departing.erase(id_of(self, peer.name));
-  if (peer.role == kernel::role::master)
-    meet_again(self, peer.name);
+  meet_again(self, peer.name);
 }
 
-void connection_lost(host_ptr self, const std::string& peer) {
-  auto id = id_of(self, peer);
+void connection_lost(host_ptr self, const kernel::identity& peer) {
+  if (peer.role != kernel::role::master)
+    return;
+  auto id = id_of(self, peer.name);
   self->state.membership.heard.erase(id);
   self->state.membership.departing.erase(id);
   step(self, raft::connection_reset{id});
@@ -209,7 +212,7 @@ replica_interface::behavior_type behave(host_ptr self, replica_dependencies with
     [self](const hand_over&) { return take_hand_over(self); },
     [self](const leader_leaves& m) { return note_departure(self, m); },
     [self](const kernel::link_up& m) { connection_stands(self, m.peer); },
-    [self](const kernel::link_down& m) { connection_lost(self, m.peer.name); },
+    [self](const kernel::link_down& m) { connection_lost(self, m.peer); },
     [self](const tick&) {
       self->after(self->state.with.settings.tick, tick{});
       step(self, raft::tick{});

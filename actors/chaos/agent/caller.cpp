@@ -1,6 +1,7 @@
 #include "actors/chaos/agent/caller.hpp"
 
 #include "actors/client/steady.hpp"
+#include "actors/kernel/links/names.hpp"
 
 namespace troupe::chaos {
 namespace {
@@ -32,8 +33,9 @@ void caller::call(callee whom, const order& what, duration deadline, heard then)
   if (c.whom.https_only)
     return;
   ++c.ways;
+  auto role = c.whom.master ? kernel::role::master : kernel::role::node;
   self_
-    .ask(links_.import <agent_actor>(c.whom.name, agent_portal),
+    .ask(links_.import <agent_actor>(kernel::link_name({c.whom.name, role}), agent_portal),
          debug::question{agent_path, c.text}, deadline)
     .then([this, id](result<debug::findings> r) {
       came(id, r ? result<std::string>{std::move(r->text)} : r.error());

@@ -21,6 +21,7 @@ using resuming_actor = caf::typed_actor<proto::tell<resumed>>;
 struct callee {
   std::string name;
   std::optional<kernel::endpoint> https{}; // none: it is not known
+  bool master = false;
   bool https_only = false;                 // requires it
 };
 

@@ -64,7 +64,7 @@ private:
   void on_up(link_id link, const kernel::identity& peer) override {
     {
       std::lock_guard lock{mutex_};
-      peers_[link] = peer.name;
+      peers_[link] = peer;
     }
     events_->on_up(link, peer);
   }
@@ -145,7 +145,7 @@ private:
   link_listener* events_ = nullptr;
   std::atomic<bool> holds_{false}; // release() is to come
   std::mutex mutex_;
-  std::unordered_map<link_id, std::string> peers_; // of the links that are up
+  std::unordered_map<link_id, kernel::identity> peers_; // of the links that are up
   std::map<stream, queue> held_;
   random_source random_{pki::random_number()};
   std::unique_ptr<link_transport> real_; // ends first: its thread uses all of the above
@@ -160,19 +160,21 @@ void link_faults::keep(const std::vector<fault>& in_force) {
   any_ = !faults_.empty();
 }
 
-bool link_faults::is_cut(const std::string& peer, direction way) const {
+bool link_faults::is_cut(const kernel::identity& who, direction way) const {
+  auto peer = kernel::process_name(who, is_master_);
   std::lock_guard lock{mutex_};
   return std::ranges::any_of(faults_, [&](const fault& f) {
     return f.kind == fault_kind::cut_link && concerns(f, peer, way);
   });
 }
 
-bool link_faults::reaches(const std::string& peer) const {
+bool link_faults::reaches(const kernel::identity& peer) const {
   return !any() || (!is_cut(peer, direction::in) && !is_cut(peer, direction::out));
 }
 
-duration link_faults::draw_delay(const std::string& peer, direction way,
+duration link_faults::draw_delay(const kernel::identity& who, direction way,
                                  random_source& random) const {
+  auto peer = kernel::process_name(who, is_master_);
   std::lock_guard lock{mutex_};
   duration out{};
   for (const auto& f : faults_) {
@@ -185,7 +187,8 @@ duration link_faults::draw_delay(const std::string& peer, direction way,
   return out;
 }
 
-bool link_faults::hinders(const std::string& peer, direction way) const {
+bool link_faults::hinders(const kernel::identity& who, direction way) const {
+  auto peer = kernel::process_name(who, is_master_);
   std::lock_guard lock{mutex_};
   return std::ranges::any_of(faults_, [&](const fault& f) { return concerns(f, peer, way); });
 }

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "actors/chaos/model/fault.hpp"
-#include "actors/kernel/links/transport.hpp"
+#include "actors/kernel/links/names.hpp"
 #include "config/base/random.hpp"
 
 #include <atomic>
@@ -16,20 +16,23 @@ class link_faults {
 public:
   /// Takes those on links.
   void keep(const std::vector<fault>& in_force);
+  /// Faults name processes. Called before the links start.
+  void name_by(kernel::master_test is_master) { is_master_ = std::move(is_master); }
   bool any() const { return any_.load(std::memory_order_relaxed); }
 
-  bool is_cut(const std::string& peer, direction way) const;
+  bool is_cut(const kernel::identity& peer, direction way) const;
   /// Whether a handshake can succeed: it needs both ways.
-  bool reaches(const std::string& peer) const;
+  bool reaches(const kernel::identity& peer) const;
   /// Of one frame. Each loss costs a retransmission timeout: 200 ms, doubled each time.
-  duration draw_delay(const std::string& peer, direction way, random_source& random) const;
+  duration draw_delay(const kernel::identity& peer, direction way, random_source& random) const;
   /// Whether a frame could be delayed at all.
-  bool hinders(const std::string& peer, direction way) const;
+  bool hinders(const kernel::identity& peer, direction way) const;
 
 private:
   std::atomic<bool> any_{false};
   mutable std::mutex mutex_;
   std::vector<fault> faults_;
+  kernel::master_test is_master_;
 };
 
 /// Requires that `real` is of one thread.

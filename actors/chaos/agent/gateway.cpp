@@ -5,6 +5,7 @@
 #include "actors/chaos/agent/caller.hpp"
 #include "actors/client/steady.hpp"
 #include "actors/main/up/hollow_names.hpp"
+#include "config/base/process_names.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -28,7 +29,6 @@ constexpr std::size_t most_with_actors = 100; // likewise
 constexpr std::size_t most_requests = 64;     // under way
 
 struct member : callee {
-  bool master = false;
   bool votes = false;
 };
 using members = std::vector<member>;
@@ -114,16 +114,23 @@ void list_nodes(gateway_ptr self) {
 /// Masters first, each group by name. Nodes are those with a Node or with a link that stands.
 members known_members(gateway_ptr self) {
   const auto& s = self->state;
+  const auto masters = s.with.masters();
   std::map<std::string, member> all;
+  auto add_node = [&](const std::string& node, const std::optional<kernel::endpoint>& https) {
+    auto name =
+      process_of_node(node, node == self->process().name()
+                              || std::ranges::count(masters, node, &known_master::name) > 0);
+    all[name] = {{name, https}};
+  };
   for (const auto& link : s.with.links->status())
     if (link.up && link.peer.role == kernel::role::node)
-      all[link.peer.name] = {{link.peer.name}};
+      add_node(link.peer.name, std::nullopt);
   for (const auto& [name, https] : s.nodes)
-    all[name] = {{name, https}};
-  for (const auto& m : s.with.masters())
-    all[m.name] = {{m.name, m.https}, true, m.votes};
+    add_node(name, https);
+  for (const auto& m : masters)
+    all[m.name] = {{m.name, m.https, true}, m.votes};
   auto& own = all[self->process().name()];
-  own = {{self->process().name()}, true, own.votes || !own.master};
+  own = {{self->process().name(), std::nullopt, true}, own.votes || !own.master};
   members out;
   for (auto& [name, m] : all)
     out.push_back(std::move(m));

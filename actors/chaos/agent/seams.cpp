@@ -35,14 +35,16 @@ std::unique_ptr<kernel::clock> seams::clock() const {
 
 std::unique_ptr<kernel::link_transport>
 seams::transport(kernel::asio_transport_settings with) const {
-  with.reaches = [faults = links_](const kernel::identity& peer) {
-    return faults->reaches(peer.name);
-  };
+  with.reaches = [faults = links_](const kernel::identity& peer) { return faults->reaches(peer); };
   return make_faulty_transport(kernel::make_asio_transport(std::move(with)), links_);
 }
 
 std::shared_ptr<wal::file_layer> seams::files() const {
   return make_faulty_files(wal::posix_files(), disk_);
+}
+
+void seams::name_by(std::function<bool(const std::string&)> is_master) const {
+  links_->name_by(std::move(is_master));
 }
 
 void seams::keep(const std::vector<fault>& in_force) const {

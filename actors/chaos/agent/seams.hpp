@@ -31,6 +31,8 @@ public:
   /// The operating system's behind the faults on the disk.
   std::shared_ptr<wal::file_layer> files() const;
 
+  /// Of a master, before its links start: whether a master has that name (kernel::master_test).
+  void name_by(std::function<bool(const std::string&)> is_master) const;
   /// These are in force from now on; those of one kind add up.
   void keep(const std::vector<fault>& in_force) const;
 

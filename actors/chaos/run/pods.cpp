@@ -1,5 +1,6 @@
 // Victims among pods.
 #include "actors/chaos/run/victims.hpp"
+#include "config/base/process_names.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -57,7 +58,9 @@ result<victims> choose_pod(const picture& now, const fault_rule& rule, const pla
   victims out;
   for (const auto& pod : list_at(tree, "/items")) {
     auto f = rule.like;
-    f.process = text_at(pod, "/spec/nodeName");
+    const auto node = text_at(pod, "/spec/nodeName");
+    const auto* namesake = now.find(node);
+    f.process = process_of_node(node, namesake != nullptr && namesake->master);
     f.ns = text_at(pod, "/metadata/namespace");
     f.pod = text_at(pod, "/metadata/name");
     if (text_at(pod, "/status/phase") != "Running"

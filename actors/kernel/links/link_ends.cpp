@@ -1,6 +1,7 @@
 // The actors that stand for what is on the other side of a link. None is scheduled: they work on
 // the thread of whoever sends to them.
 #include "actors/kernel/links/link_host.hpp"
+#include "actors/kernel/links/names.hpp"
 #include "actors/kernel/process_registry.hpp"
 
 #include <caf/actor_system.hpp>
@@ -84,12 +85,13 @@ private:
 
 class link_import final : public caf::monitorable_actor {
 public:
-  link_import(caf::actor_config& config, std::weak_ptr<link_host> host, link_peer_ptr peer,
+  link_import(caf::actor_config& config, const std::shared_ptr<link_host>& host, link_peer_ptr peer,
               std::string portal)
       : caf::monitorable_actor(config)
-      , host_(std::move(host))
+      , host_(host)
       , peer_(std::move(peer))
-      , portal_(std::move(portal)) {}
+      , portal_(std::move(portal))
+      , own_(link_name(peer_->who()) == link_name(host->process()->who())) {}
 
   using caf::monitorable_actor::enqueue;
   void enqueue(caf::mailbox_element_ptr message, caf::execution_unit* unit) override {
@@ -98,7 +100,7 @@ public:
       refuse(*message, {.reason = reason::unavailable, .message = "the links have been stopped"});
       return;
     }
-    if (peer_->who().name == host->process()->name()) {
+    if (own_) {
       if (auto own = host->portal_named(portal_))
         own->to()->enqueue(std::move(message), unit);
       else
@@ -122,6 +124,7 @@ private:
   std::weak_ptr<link_host> host_;
   link_peer_ptr peer_;
   std::string portal_;
+  bool own_; // the peer is this process
 };
 
 caf::strong_actor_ptr make_import(const std::shared_ptr<link_host>& host, link_peer_ptr peer,

@@ -1,5 +1,7 @@
 #include "actors/kernel/links/link_host.hpp"
 
+#include "actors/kernel/links/names.hpp"
+
 #include <caf/actor_system.hpp>
 
 #include <algorithm>
@@ -22,10 +24,11 @@ link_host::link_host(process_ptr process, message_types types,
 caf::actor_clock& link_host::clock() const { return process_->system().clock(); }
 
 link_peer_ptr link_host::peer_of(const identity& who) {
-  auto& peer = peers_[who.name];
+  auto name = link_name(who);
+  auto& peer = peers_[name];
   if (!peer) {
     peer = std::make_shared<link_peer>(who, *transport_, types_, settings_);
-    ends_[who.name] = make_link_end(process_->system(), peer);
+    ends_[name] = make_link_end(process_->system(), peer);
   }
   return peer;
 }
@@ -61,9 +64,8 @@ caf::strong_actor_ptr link_host::import(std::string_view peer, std::string_view 
   std::lock_guard lock{mutex_};
   auto& import = imports_[{std::string{peer}, std::string{portal}}];
   if (!import) {
-    auto known = peers_.find(peer);
-    // Its role is known with its first link; nobody asks for it before.
-    auto to = known != peers_.end() ? known->second : peer_of({.name = std::string{peer}});
+    auto to = peer_of(
+      {member_of_process(peer), peer.ends_with(node_process_suffix) ? role::node : role::master});
     import = make_import(shared_from_this(), std::move(to), std::string{portal});
   }
   return import;
@@ -100,7 +102,7 @@ std::vector<link_status> link_host::status() const {
   std::lock_guard lock{mutex_};
   std::vector<link_status> out;
   for (const auto& [name, peer] : peers_)
-    if (name != process_->name())
+    if (name != link_name(process_->who()))
       out.push_back(peer->status());
   return out;
 }
@@ -131,11 +133,11 @@ void link_host::on_up(link_id link, const identity& who) {
     std::lock_guard lock{mutex_};
     by_link_[link] = peer;
     peer->up(who, link, process_->now(), clock().now());
-    if (auto d = dials_.find(who.name); d != dials_.end()) {
+    if (auto d = dials_.find(link_name(who)); d != dials_.end()) {
       d->second.failed = 0;
       d->second.trying = {};
     }
-    if (auto call = calls_.extract(who.name); call && call.mapped() != link)
+    if (auto call = calls_.extract(link_name(who)); call && call.mapped() != link)
       calling = call.mapped();
   }
   if (calling != link_id{})
@@ -172,7 +174,7 @@ void link_host::on_down(link_id link, const failure& why) {
       by_link_.erase(found);
     }
     for (auto& [name, d] : dials_)
-      if (d.trying == link || (peer && peer->who().name == name))
+      if (d.trying == link || (peer && link_name(peer->who()) == name))
         redial_later(d);
     std::erase_if(calls_, [link](const auto& c) { return c.second == link; });
   }
@@ -192,14 +194,14 @@ void link_host::redial_later(dialled& d) {
 }
 
 void link_host::dial(const identity& who, const endpoint& at) {
-  auto is_own = who.name == process_->name();
+  auto is_own = link_name(who) == link_name(process_->who());
   auto is_theirs =
     process_->who().role == role::master && who.role == role::master && who.name < process_->name();
   if (is_own || is_theirs)
     return; // exactly one side dials
   {
     std::lock_guard lock{mutex_};
-    auto& d = dials_[who.name];
+    auto& d = dials_[link_name(who)];
     d = {.who = who, .at = at, .trying = d.trying};
   }
   wake_keeper();
@@ -207,11 +209,12 @@ void link_host::dial(const identity& who, const endpoint& at) {
 
 void link_host::call(const identity& who, const endpoint& at) {
   std::lock_guard lock{mutex_};
-  auto peer = peers_.find(who.name);
+  auto name = link_name(who);
+  auto peer = peers_.find(name);
   bool stands = peer != peers_.end() && peer->second->link() != link_id{};
-  bool tried = dials_.contains(who.name) || calls_.contains(who.name);
-  if (!stopped_ && !stands && !tried && who.name != process_->name())
-    calls_[who.name] = transport_->connect(at, who);
+  bool tried = dials_.contains(name) || calls_.contains(name);
+  if (!stopped_ && !stands && !tried && name != link_name(process_->who()))
+    calls_[name] = transport_->connect(at, who);
 }
 
 void link_host::hang_up(std::string_view name) {

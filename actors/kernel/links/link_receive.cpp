@@ -1,5 +1,6 @@
 // The inward half of the links: from frames to mailboxes.
 #include "actors/kernel/links/link_host.hpp"
+#include "actors/kernel/links/names.hpp"
 #include "actors/kernel/trace/trace.hpp"
 
 #include <caf/actor_system.hpp>
@@ -85,7 +86,7 @@ void link_host::deliver(const link_peer_ptr& peer, link_id link, lane on, const 
   caf::strong_actor_ptr end;
   {
     std::lock_guard lock{mutex_};
-    end = ends_.at(peer->who().name);
+    end = ends_.at(link_name(peer->who()));
   }
   auto id = asks ? expect_answer(end, generation, f.correlation) : caf::message_id{};
   std::function<void()> handled;

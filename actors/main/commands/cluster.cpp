@@ -2,6 +2,7 @@
 
 #include "actors/main/join/enter.hpp"
 #include "actors/main/master/masters.hpp"
+#include "config/base/process_names.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -61,8 +62,9 @@ result<void> cluster_client::discover() {
                                 .port = told.value("api_port", std::uint16_t{6443})});
   OR_RETURN(auto nodes, api("/api/v1/nodes"));
   for (const auto& n : nodes.value("items", json::array())) {
+    auto name = n.at("metadata").value("name", "");
     up::process_state p{
-      .name = n.at("metadata").value("name", ""),
+      .name = process_of_node(name, find(name) != nullptr),
       .kind = "node",
       .pid = up::elsewhere,
       .address = {},

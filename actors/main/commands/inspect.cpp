@@ -2,6 +2,7 @@
 #include "actors/main/commands/cluster.hpp"
 #include "actors/main/program.hpp"
 #include "actors/main/up/control.hpp"
+#include "config/base/process_names.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -28,9 +29,10 @@ json master_row(const up::process_state& p, const result<json>& told) {
 
 json node_row(const up::process_state& p, const result<json>& told,
               const std::set<std::string>& ready) {
-  json row = {
-    {"name", p.name}, {"pid", p.pid},   {"address", p.address},  {"ready", ready.contains(p.name)},
-    {"rss_bytes", 0}, {"pss_bytes", 0}, {"restarts", p.restarts}};
+  json row = {{"name", p.name},        {"pid", p.pid},
+              {"address", p.address},  {"ready", ready.contains(member_of_process(p.name))},
+              {"rss_bytes", 0},        {"pss_bytes", 0},
+              {"restarts", p.restarts}};
   if (told) // not the pid: a node knows only that in its own namespace, here somebody else's
     for (const char* key : {"rss_bytes", "pss_bytes"})
       if (told->contains(key))

@@ -55,9 +55,9 @@ void hand_over(pointer self, const visit& v) {
              .settings = master ? with.settings_of_masters : with.settings_of_nodes,
              .masters = with.masters(),
              .secrets = {}};
-  // Named among the masters it would think that it founds the cluster.
-  std::erase_if(out.masters, [&](const auto& m) { return storage::name_of(m) == v.asks.name; });
   if (master) {
+    // Named among the masters it would think that it founds the cluster.
+    std::erase_if(out.masters, [&](const auto& m) { return storage::name_of(m) == v.asks.name; });
     out.secrets = to_files(*with.secrets);
     std::cerr << "the master " << v.asks.name << " at " << v.asks.address
               << " joins with the token " << v.shown.id << " and gets the cluster's keys"

@@ -162,7 +162,7 @@ template <class T> result<admission> ask_for(role r, const enter_options& o) {
   OR_RETURN(
     auto in,
     ask_to_enter({.at = door, .token = o.token, .ca_hash = o.ca_hash, .asks = request_of(wanted)}));
-  auto masters = "masters=" + others(in.said.masters, wanted.name);
+  auto masters = "masters=" + others(in.said.masters, r == role::master ? wanted.name : "");
   return admission{std::move(door), std::move(given), std::move(in), std::move(masters)};
 }
 

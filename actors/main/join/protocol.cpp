@@ -105,7 +105,7 @@ result<answer> read_answer(std::string_view body) {
 
 result<void> check_name(const request& r, const std::vector<known_member>& known) {
   for (const auto& k : known) {
-    if (k.name != r.name || (!k.linked && !k.voter))
+    if (k.name != r.name || k.role != r.role || (!k.linked && !k.voter))
       continue;
     return failure{.reason = reason::already_exists,
                    .message = "join as " + r.name + ": a member of that name "

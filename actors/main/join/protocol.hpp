@@ -42,12 +42,13 @@ result<answer> read_answer(std::string_view body);
 /// Somebody who is in already.
 struct known_member {
   std::string name;
+  join::role role = role::node;
   bool voter = false;  // a master whose log others count on
   bool linked = false; // its process is there now
 };
 
 /// Fails with already_exists when the name is another's: one that is there now, or a master's that
-/// the cluster still counts on.
+/// the cluster still counts on. A master and a node may have the same name.
 result<void> check_name(const request& r, const std::vector<known_member>& known);
 
 /// What its certificate is for, whatever the request asks for.

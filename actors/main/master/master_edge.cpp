@@ -8,7 +8,6 @@
 #include "config/settings/settings.hpp"
 
 #include <algorithm>
-#include <map>
 
 namespace troupe::program {
 
@@ -48,7 +47,8 @@ kernel::child master::gatherer() {
                       kernel::tell(to, usage::figures_wanted{std::move(what), std::move(then)});
                     }});
   auto reporter = [this](const std::string& node) {
-    return host_.links().import <usage::reporter_actor>(node, usage::portal_name);
+    auto peer = kernel::link_name({node, kernel::role::node});
+    return host_.links().import <usage::reporter_actor>(peer, usage::portal_name);
   };
   usage::gatherer_dependencies d{wires_.api.back(), authz::internal_user("usage"), reporter};
   d.keep = std::min(d.keep, with_.hpa_period / 2); // each round has new figures
@@ -58,19 +58,15 @@ kernel::child master::gatherer() {
 }
 
 std::vector<join::known_member> master::known_members() {
-  std::map<std::string, join::known_member> out;
-  auto known = masters_->get();
-  for (const auto& name : known.voters)
-    out[name].voter = true;
-  out[with_.name].linked = true;
+  using join::role;
+  std::vector<join::known_member> out{{.name = with_.name, .role = role::master, .linked = true}};
   for (const auto& l : host_.links().status())
-    out[l.peer.name].linked |= l.up;
-  std::vector<join::known_member> list;
-  for (auto& [name, m] : out) {
-    m.name = name;
-    list.push_back(m);
-  }
-  return list;
+    out.push_back({.name = l.peer.name,
+                   .role = l.peer.role == kernel::role::master ? role::master : role::node,
+                   .linked = l.up});
+  for (const auto& name : masters_->get().voters)
+    out.push_back({.name = name, .role = role::master, .voter = true});
+  return out;
 }
 
 kernel::child master::door() {
@@ -122,11 +118,13 @@ kernel::child master::backups() {
 void master::add_debugger(kernel::tree& to) {
   auto leadership = [note = leadership_] { return note->get(); };
   auto replica = caf::actor_cast<storage::peer_actor>(wires_.replica.slot().address());
-  to.children.push_back(debug::gateway_child({&host_.links(), replica, leadership}, debug_));
+  to.children.push_back(
+    debug::gateway_child({&host_.links(), replica, leadership, is_master()}, debug_));
   to.children.push_back(debug::agent_child(host_.process(), host_.links(), leadership));
 }
 
 void master::add_chaos(kernel::tree& to) {
+  host_.seams().name_by(is_master());
   auto masters = [board = masters_] {
     auto known = board->get();
     std::vector<chaos::known_master> out;

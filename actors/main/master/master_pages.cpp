@@ -16,17 +16,25 @@ master_status master::status() const {
           .certificates = certificates_->get()};
 }
 
+kernel::master_test master::is_master() const {
+  return [own = with_.name, board = masters_](const std::string& name) {
+    return name == own || std::ranges::count(board->get().all, name, &settings::peer::name) > 0;
+  };
+}
+
 trace_of_all_dependencies master::trace_everywhere() {
   auto linked = [this] {
     std::vector<std::string> out{with_.name};
-    for (const auto& l : host_.links().status())
-      if (l.up)
-        out.push_back(l.peer.name);
+    for (const auto& [name, link] : kernel::by_process(host_.links(), is_master()))
+      if (link.up)
+        out.push_back(name);
     return out;
   };
   auto reader = [this](const std::string& of) {
-    return of == with_.name ? trace_.handle()
-                            : host_.links().import <trace_reader_actor>(of, trace_portal);
+    if (of == with_.name)
+      return trace_.handle();
+    auto peer = kernel::link_name_of(host_.links(), is_master(), of);
+    return host_.links().import <trace_reader_actor>(peer, trace_portal);
   };
   return {.process = host_.process(),
           .linked = linked,

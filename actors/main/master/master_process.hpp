@@ -70,6 +70,7 @@ private:
 
   // master_pages.cpp
   master_status status() const;
+  kernel::master_test is_master() const;
   trace_of_all_dependencies trace_everywhere();
   std::vector<front::page_entry> pages();
 

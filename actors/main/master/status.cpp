@@ -1,5 +1,6 @@
 #include "actors/main/master/status.hpp"
 
+#include "actors/kernel/links/names.hpp"
 #include "config/api/object.hpp"
 
 #include <nlohmann/json.hpp>
@@ -32,11 +33,12 @@ void add_status(nlohmann::json& to, const settings::master& with, const master_s
                    {"voter", std::find(known.voters.begin(), known.voters.end(), m.name)
                                != known.voters.end()}});
   auto& told = to["links"] = nlohmann::json::array();
-  for (const auto& l : links.status())
-    told.push_back({{"peer", l.peer.name},
-                    {"up", l.up},
-                    {"refused", l.refused},
-                    {"dropped_tells", l.dropped_tells}});
+  auto is_master = [&](const std::string& name) {
+    return name == with.name || std::ranges::count(known.all, name, &settings::peer::name) > 0;
+  };
+  for (const auto& [name, l] : kernel::by_process(links, is_master))
+    told.push_back(
+      {{"peer", name}, {"up", l.up}, {"refused", l.refused}, {"dropped_tells", l.dropped_tells}});
 }
 
 std::string metrics_of(const master_status& now) {

@@ -51,11 +51,11 @@ constexpr std::size_t most_readers = 500; // of logs; a follower is one for as l
 /// A node that is being assembled; lives until the program ends.
 class node {
 public:
-  node(const settings::node& with, node_wishes wishes, secrets s)
+  node(const settings::node& with, node_wishes wishes, secrets s, const std::string& process)
       : with_(with)
       , wishes_(std::move(wishes))
       , secrets_(std::move(s))
-      , host_({.who = {with.name, kernel::role::node},
+      , host_({.who = {process, kernel::role::node},
                .actor_threads = with.actor_threads,
                .trace_bytes = with.trace_bytes,
                .trace = trace_options(with.data_dir, with.trace_retention, with.trace_size),
@@ -73,6 +73,8 @@ public:
       , trace_(host_.process()) {}
 
   result<int> run();
+  /// Not empty: it has stopped to start again under this name (config/base/process_names.hpp).
+  std::string next_name() const { return next_name_.get(); }
 
 private:
   result<void> start_https();
@@ -86,10 +88,12 @@ private:
   result<kernel::child> hollow_child();
   kernel::child chaos_child();
   http::response import_image(const http::request& what);
+  void be_called(const std::string& name);
 
   settings::node with_;
   node_wishes wishes_;
   secrets secrets_;
+  board<std::string> next_name_;
   std::shared_ptr<board<std::optional<pki::credential>>> own_ =
     std::make_shared<board<std::optional<pki::credential>>>();
   renewal::certificates_ptr certificates_ = std::make_shared<renewal::certificates_board>(
@@ -135,6 +139,13 @@ http::response node::import_image(const http::request& what) {
           .fields = {{"Content-Type", "application/json"}},
           .body = share("{\"ok\": true}\n"),
           .source = {}};
+}
+
+void node::be_called(const std::string& name) {
+  if (name == host_.process()->name())
+    return;
+  next_name_.set(name);
+  host_.stop();
 }
 
 result<pki::tls_context> node::serving(const pki::credential& own) const {
@@ -333,7 +344,7 @@ result<kernel::tree> node::tree() {
      .spawn = [known = masters_->servers()](
                 const kernel::place& at) { return client::spawn_failover(at, known); },
      .slot = api_.slot()},
-    masters_->follower(),
+    masters_->follower([this](const std::string& name) { be_called(name); }),
     std::move(certificates),
     trace_reader(host_, trace_),
     {.name = "informers", .spawn = kernel::subtree(informers())},
@@ -379,9 +390,16 @@ result<int> run_node(const settings::node& with) {
   umask(022); // what containers see is not for this program's user alone
   OR_RETURN(auto wishes, wishes_of(with));
   chaos::wait_while_down(with.data_dir);
-  OR_RETURN(auto s, load_secrets(with));
-  node n{with, std::move(wishes), std::move(s)};
-  return n.run();
+  for (auto name = last_process_name(with);;) {
+    OR_RETURN(auto s, load_secrets(with));
+    node n{with, wishes, std::move(s), name};
+    OR_RETURN(auto code, n.run());
+    name = n.next_name();
+    if (code != 0 || name.empty())
+      return code;
+    std::cerr << "troupe: the master " << with.name
+              << " has joined or left; this process starts again as " << name << std::endl;
+  }
 }
 
 } // namespace troupe::program

@@ -3,6 +3,7 @@
 #include "actors/client/types.hpp"
 #include "actors/main/join/machine.hpp"
 #include "actors/main/master/master_parts.hpp"
+#include "config/base/process_names.hpp"
 #include "config/pki/files.hpp"
 #include "runtime/preflight/survey.hpp"
 
@@ -56,7 +57,16 @@ bool is_promised(std::uint16_t port, const masters_known& masters) {
          });
 }
 
+std::string process_among(const std::vector<settings::peer>& masters, const std::string& node) {
+  return process_of_node(node, std::ranges::count(masters, node, &settings::peer::name) > 0);
+}
+
 } // namespace
+
+std::string last_process_name(const settings::node& with) {
+  auto kept = read_list(with);
+  return process_among(kept.empty() ? with.masters : kept, with.name);
+}
 
 node_masters::node_masters(const settings::node& with, kernel::links& links, masters_known first)
     : with_(with), links_(links), board_(std::make_shared<masters_board>(std::move(first))) {}
@@ -113,7 +123,12 @@ std::vector<renewal::renewer_actor> node_masters::renewers() const {
   return out;
 }
 
-kernel::child node_masters::follower() {
+kernel::child node_masters::follower(std::function<void(const std::string&)> named) {
+  auto each_round = [this, named = std::move(named)] {
+    serve();
+    if (auto known = board_->get(); !known.voters.empty()) // a master has told them
+      named(process_among(known.all, with_.name));
+  };
   follower_dependencies d{.board = board_,
                           .master =
                             [&links = links_](const std::string& name) {
@@ -121,7 +136,7 @@ kernel::child node_masters::follower() {
                             },
                           .changed = [this](const masters_known& before,
                                             const masters_known& now) { change(before, now); },
-                          .each_round = [this] { serve(); }};
+                          .each_round = each_round};
   return {.name = "masters",
           .spawn = [d](const kernel::place& at) { return spawn_masters_follower(at, d); }};
 }

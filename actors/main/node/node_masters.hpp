@@ -16,6 +16,9 @@
 
 namespace troupe::program {
 
+/// What the node's process is called, by the masters that it knew last.
+std::string last_process_name(const settings::node& with);
+
 /// Lives as long as the node.
 class node_masters {
 public:
@@ -32,8 +35,8 @@ public:
   client::api_servers servers() const;
   /// Who signs certificates.
   std::vector<renewal::renewer_actor> renewers() const;
-  /// Keeps everything up to date.
-  kernel::child follower();
+  /// Keeps everything up to date. `named` is told regularly what this process should be called.
+  kernel::child follower(std::function<void(const std::string&)> named);
 
 private:
   void serve();

@@ -42,6 +42,7 @@ host_process::config::config(std::size_t threads) { kernel::configure(*this, thr
 host_process::host_process(const host_options& o)
     : signals_(block_signals())
     , fatal_(eventfd(0, EFD_CLOEXEC))
+    , stop_(eventfd(0, EFD_CLOEXEC))
     , config_(o.actor_threads)
     , system_(std::make_unique<caf::actor_system>(config_)) {
   process_ = kernel::process::make(
@@ -78,14 +79,18 @@ host_process::~host_process() {
   system_.reset();
   close(signals_);
   close(fatal_);
+  close(stop_);
 }
+
+void host_process::stop() const { eventfd_write(stop_, 1); }
 
 int host_process::run(kernel::tree t,
                       const std::function<void(caf::actor_system&)>& before_stopping) {
   auto tree = kernel::spawn_supervisor(root(), std::move(t));
   pollfd events[] = {{.fd = signals_, .events = POLLIN, .revents = 0},
-                     {.fd = fatal_, .events = POLLIN, .revents = 0}};
-  while (poll(events, 2, -1) < 0 && errno == EINTR) {
+                     {.fd = fatal_, .events = POLLIN, .revents = 0},
+                     {.fd = stop_, .events = POLLIN, .revents = 0}};
+  while (poll(events, std::size(events), -1) < 0 && errno == EINTR) {
   }
   if (events[1].revents & POLLIN)
     return removed_ ? removed_exit_code : 1;

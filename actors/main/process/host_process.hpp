@@ -60,6 +60,8 @@ public:
 
   /// The cluster has removed this process: what dies next says why. From any thread.
   void removed() { removed_ = true; }
+  /// Makes `run` end as after a signal. From any thread.
+  void stop() const;
 
 private:
   struct config : caf::actor_system_config {
@@ -67,6 +69,7 @@ private:
   };
   int signals_ = -1;
   int fatal_ = -1; // eventfd
+  int stop_ = -1;  // likewise
   std::atomic<bool> removed_{false};
   chaos::seams seams_;
   config config_;

@@ -1,5 +1,6 @@
 #include "actors/storage/etcd/replica.hpp"
 
+#include "actors/kernel/links/names.hpp"
 #include "actors/storage/etcd/host.hpp"
 
 namespace troupe::storage {
@@ -49,8 +50,8 @@ etcd_interface::behavior_type behave(etcd_ptr self, etcd_dependencies with) {
     [self](const ask_whether_member& m) -> kernel::reply<whether_member> {
       return is_member(self, m.id);
     },
-    [self](const kernel::link_up& m) { self->state.linked.insert(m.peer.name); },
-    [self](const kernel::link_down& m) { self->state.linked.erase(m.peer.name); },
+    [self](const kernel::link_up& m) { self->state.linked.insert(kernel::link_name(m.peer)); },
+    [self](const kernel::link_down& m) { self->state.linked.erase(kernel::link_name(m.peer)); },
     [self](const hand_over&) { return take_hand_over(self); },
     [self](const driver_said& m) { m.what(self); },
     [self](const etcd_tick&) {

@@ -7,6 +7,7 @@
 #include "actors/chaos/observers/objects/mirror.hpp"
 #include "actors/chaos/observers/objects/rollouts.hpp"
 #include "actors/chaos/observers/objects/runs.hpp"
+#include "config/base/process_names.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -64,10 +65,10 @@ public:
     for (const auto& p : now.processes) {
       if (p.master || !p.silent.empty())
         continue;
-      node_life is{.life = p.life};
+      node_life is{.process = p.name, .life = p.life};
       for (const auto& a : p.actors)
         is.deaths += a.path.find("/work") == std::string::npos ? a.restarts : 0;
-      auto& was = lives_.try_emplace(p.name, is).first->second;
+      auto& was = lives_.try_emplace(member_of_process(p.name), is).first->second;
       is.started = is.life == was.life ? was.started : stage_.world.now();
       is.actor_died = is.deaths == was.deaths ? was.actor_died : stage_.world.now();
       was = is;
@@ -93,6 +94,7 @@ public:
 
 private:
   struct node_life {
+    std::string process;
     std::uint64_t life = 0;
     std::uint64_t deaths = 0; // of its actors, the pods' workers apart
     instant started{};
@@ -144,13 +146,15 @@ private:
   bool is_excused(const breach& b) const {
     const auto from = b.unless.since - aftermath;
     auto blows = stage_.journal.blows_between(from, b.at + excuse_wait);
+    auto unless = b.unless;
     if (auto node = lives_.find(b.unless.node); node != lives_.end()) {
+      unless.node = node->second.process;
       if (node->second.started >= from)
-        blows.push_back({.what = {.kind = fault_kind::kill_process, .process = node->first}});
+        blows.push_back({.what = {.kind = fault_kind::kill_process, .process = unless.node}});
       if (node->second.actor_died >= from)
-        blows.push_back({.what = {.kind = fault_kind::kill_actor, .process = node->first}});
+        blows.push_back({.what = {.kind = fault_kind::kill_actor, .process = unless.node}});
     }
-    return std::ranges::any_of(blows, [&](const blow& x) { return explains(x.what, b.unless); });
+    return std::ranges::any_of(blows, [&](const blow& x) { return explains(x.what, unless); });
   }
 
   void weigh(instant up_to) {

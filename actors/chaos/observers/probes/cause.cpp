@@ -1,6 +1,7 @@
 #include "actors/chaos/observers/probes/cause.hpp"
 
 #include "actors/chaos/observers/objects/rest.hpp"
+#include "config/base/process_names.hpp"
 
 #include <algorithm>
 
@@ -69,7 +70,7 @@ const blow* newest(const std::vector<blow>& all, instant at, duration within, Te
 /// Whether it ended pods of the application.
 bool took_pods(const fault& f, const sight& s) {
   if (facts_of(f.kind).strikes != target::pod)
-    return f.kind == fault_kind::power_off && s.nodes.contains(f.process);
+    return f.kind == fault_kind::power_off && s.nodes.contains(member_of_process(f.process));
   const auto name = s.workload.substr(s.workload.find('/') + 1);
   return f.ns == s.ns
          && (s.pods.contains(f.pod) || (!name.empty() && f.pod.starts_with(name + '-')));
@@ -89,7 +90,8 @@ std::string what_is_known(const sight& s, const std::string& error, const blow* 
 std::optional<cause> by_placement(const sight& s, instant sent, const std::vector<blow>& blows) {
   using enum cause::kind;
   if (const auto* b = newest(blows, sent, node_returns_within, [&](const blow& x) {
-        return x.what.kind == fault_kind::power_off && x.what.process == s.entrance;
+        return x.what.kind == fault_kind::power_off
+               && member_of_process(x.what.process) == s.entrance;
       }))
     return cause{dead_entrance,
                  "The URL is the address of " + s.entrance + ", which " + told(*b)

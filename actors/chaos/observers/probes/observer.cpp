@@ -3,6 +3,7 @@
 #include "actors/chaos/observers/objects/mirror.hpp"
 #include "actors/chaos/observers/objects/rest.hpp"
 #include "actors/chaos/observers/probes/tally.hpp"
+#include "config/base/process_names.hpp"
 
 #include <algorithm>
 
@@ -41,8 +42,10 @@ public:
 
   void see(const picture& now) override {
     for (const auto& p : now.processes)
-      if (!p.master && (!p.silent.empty() || std::ranges::any_of(p.faults, strikes_node)))
-        seen_down_[p.name] = stage_.world.now();
+      if (p.master)
+        masters_.insert(p.name);
+      else if (!p.silent.empty() || std::ranges::any_of(p.faults, strikes_node))
+        seen_down_[member_of_process(p.name)] = stage_.world.now();
   }
 
   void judge(std::function<void()> done) override {
@@ -133,8 +136,8 @@ private:
     const auto now = stage_.world.now();
     std::set<std::string> down;
     for (const auto& b : stage_.journal.blows_between(now - node_rises_after, now))
-      if (strikes_node(b.what))
-        down.insert(b.what.process);
+      if (strikes_node(b.what) && !masters_.contains(b.what.process))
+        down.insert(member_of_process(b.what.process));
     for (const auto& [name, at] : seen_down_)
       if (now - at < node_rises_after)
         down.insert(name);
@@ -244,6 +247,7 @@ private:
   objects::mirror mirror_;
   std::vector<expected> ready_;
   std::vector<prober> all_;
+  std::set<std::string> masters_;            // a node may have the name of one
   std::map<std::string, instant> seen_down_; // nodes, and when they last were
   bool counting_ = false;
   bool stopped_ = false;

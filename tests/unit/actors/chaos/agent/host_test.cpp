@@ -69,7 +69,7 @@ struct wire {
 
 TEST_CASE_FIXTURE(wire, "faulty links: frames wait behind a cut, and none overtakes at its end") {
   faults->keep({{.kind = fault_kind::cut_link, .peers = {"one"}, .ways = direction::out}});
-  CHECK((!faults->reaches("one") && faults->reaches("two")));
+  CHECK((!faults->reaches({"one"}) && faults->reaches({"two"})));
   both_ways(1, "a");
   both_ways(2, "b");
   tick();
@@ -101,8 +101,8 @@ TEST_CASE("faulty links: the share of frames that wait for a retransmission is t
   random_source random{1};
   int late = 0;
   for (int i = 0; i < 1000; ++i) {
-    late += faults.draw_delay("one", direction::in, random) >= 200ms ? 1 : 0;
-    REQUIRE(faults.draw_delay("one", direction::out, random) == 0s);
+    late += faults.draw_delay({"one"}, direction::in, random) >= 200ms ? 1 : 0;
+    REQUIRE(faults.draw_delay({"one"}, direction::out, random) == 0s);
   }
   CHECK((late > 150 && late < 250));
 }

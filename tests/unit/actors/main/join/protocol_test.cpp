@@ -76,6 +76,7 @@ TEST_CASE("join: a body that lacks something or lies about its form is refused")
 TEST_CASE("join: a name that is alive, or a voter's, is not given twice") {
   auto r = asks(role::node, *pki::key::generate(), "n1");
   CHECK(check_name(r, {}));
+  CHECK(check_name(r, {{.name = "n1", .role = role::master, .voter = true, .linked = true}}));
   CHECK(check_name(r, {{.name = "n2", .voter = true, .linked = true}}));
   CHECK(check_name(r, {{.name = "n1", .voter = false, .linked = false}})); // comes back
   CHECK(check_name(r, {{.name = "n1", .voter = false, .linked = true}}).error().reason
