@@ -1,15 +1,23 @@
 troupe_module(actors_main_up
   SOURCES up/layout.cpp up/state.cpp up/files.cpp up/control.cpp up/supervise.cpp up/hollow_names.cpp
-  USES actors_kernel config_settings config_pki config_kubeconfig netd_host runtime_host
+  USES actors_kernel actors_main_certificates config_settings config_pki config_kubeconfig netd_host runtime_host
   LINKS nlohmann_json::nlohmann_json)
 
 # A master without its host: neither sockets nor RocksDB.
 troupe_module(actors_main_master
   SOURCES master/master_parts.cpp master/control_plane.cpp master/bootstrap.cpp master/masters.cpp process/link_types.cpp
-          master/renewal/plan.cpp master/renewal/renewer.cpp master/renewal/keeper.cpp
+          master/renewal/plan.cpp master/renewal/renewer.cpp
   USES actors_kernel actors_trace actors_storage actors_storage_etcd actors_client actors_api_worker actors_api_policy api_auth
        actors_controllers_shell
        actors_scheduler_shell config_pki config_settings
+  LINKS nlohmann_json::nlohmann_json)
+
+# Certificates follow the settings and the clock.
+troupe_module(actors_main_certificates
+  SOURCES certificates/judge.cpp certificates/disk.cpp certificates/master_files.cpp certificates/admin_file.cpp
+          certificates/remember.cpp certificates/visit.cpp certificates/watch.cpp certificates/plea.cpp
+          certificates/registrar.cpp certificates/master_upkeep.cpp certificates/node_upkeep.cpp master/renewal/keeper.cpp
+  USES actors_main_master actors_api_http api_auth config_api config_codec config_kubeconfig config_pki config_settings
   LINKS nlohmann_json::nlohmann_json)
 
 # Founding and joining: the door on a master, and who stands before it.

@@ -1,5 +1,7 @@
 #include "actors/kubelet/pod/tokens.hpp"
 
+#include "config/api/peek.hpp"
+
 #include <nlohmann/json.hpp>
 
 namespace troupe::kubelet {
@@ -9,6 +11,7 @@ namespace {
 using json = nlohmann::json;
 
 constexpr duration longest_use = 24h;
+constexpr duration clock_set_back = 1min; // by more than this, and a token's age is unknown
 
 token_wish wish_of(const json& source) {
   return {source.value("audience", std::string()),
@@ -39,7 +42,8 @@ std::set<token_wish> wished_tokens(const pod& p) {
 
 bool is_due(const held_token& t, instant now) {
   auto life = t.expires - t.issued;
-  return t.text.empty() || now >= t.issued + life / 5 * 4 || now >= t.issued + longest_use;
+  return t.text.empty() || now >= t.issued + life / 5 * 4 || now >= t.issued + longest_use
+         || now < t.issued - clock_set_back;
 }
 
 std::string token_request_body(const pod& p, const token_wish& wish) {
@@ -60,7 +64,10 @@ result<held_token> read_token(const api::response& answer, instant now) {
   auto ends = api::parse_time(status.value("expirationTimestamp", std::string()));
   if (out.text.empty() || !ends)
     return failure{.reason = reason::internal, .message = "the answer holds no token"};
-  out.expires = *ends;
+  // Its life does not depend on how far this node's clock is from the master's.
+  const auto seconds = api::peek_text(*answer.body, {"spec", "expirationSeconds"});
+  const std::chrono::seconds life{std::min(std::atoll(seconds.c_str()), 1LL << 32U)};
+  out.expires = life > 0s ? now + life : *ends;
   return out;
 }
 

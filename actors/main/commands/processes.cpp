@@ -1,4 +1,5 @@
 // The commands that become a long-running process.
+#include "actors/main/certificates/remember.hpp"
 #include "actors/main/commands/settings.hpp"
 #include "actors/main/join/enter.hpp"
 #include "actors/main/master/master.hpp"
@@ -148,6 +149,7 @@ result<int> start_master(const common_options& common, const member_options& o) 
     CHECK_RETURN(join::check_entered(common.data_dir, with));
     if (!o.new_cluster) // else it was interrupted before its first start
       CHECK_RETURN(join::check_store(with));
+    CHECK_RETURN(renewal::remember_sets(common.data_dir, o.set.sets));
     return begin(with);
   }
   if (o.new_cluster) {

@@ -1,5 +1,7 @@
 #include "actors/main/join/enter.hpp"
 
+#include "actors/main/certificates/judge.hpp"
+#include "actors/main/certificates/master_files.hpp"
 #include "actors/main/join/ask.hpp"
 #include "actors/main/join/machine.hpp"
 #include "actors/main/join/vacancy.hpp"
@@ -66,45 +68,6 @@ std::string with_port(const std::string& host, std::uint16_t port) {
          + std::to_string(port);
 }
 
-/// Clients may use any name of a serving certificate that this CA has signed before.
-void keep_names(const std::string& dir, const pki::authority& ca, pki::cluster_plan& api) {
-  auto cert = pki::certificate::from_pem(pki::read_file(dir + "/apiserver.crt").value_or({}));
-  if (!cert || !cert->signed_by(ca.cert()))
-    return;
-  auto had = cert->about();
-  std::ranges::copy(had.dns, std::back_inserter(api.api_dns));
-  std::ranges::copy(had.ips, std::back_inserter(api.api_ips));
-}
-
-/// What a master holds beside the shared secrets, and the administrator's kubeconfig.
-result<void> write_master(const settings::master& with, const pki::shared_secrets& shared,
-                          const std::optional<pki::credential>& peer) {
-  pki::member self{.name = with.name, .dns = {}, .ips = {with.reached_at()}};
-  pki::cluster_plan api{.masters = {}, .nodes = {}, .dns_domain = with.net.dns_domain};
-  api.api_ips = {settings::first_service_address(with.net)};
-  auto server = with_port(with.reached_at(), with.api_port);
-  if (!with.public_endpoint.empty()) {
-    server = with.public_endpoint;
-    auto host = program::host_of(with.public_endpoint);
-    (is_address(host) ? api.api_ips : api.api_dns).push_back(host);
-  }
-  keep_names(pki_dir(with), shared.ca, api);
-  OR_RETURN(auto own, pki::make_master(shared, self, api, now(), with.certificate_duration));
-  if (peer)
-    own.peer = *peer;
-  CHECK_RETURN(pki::add(shared, pki_dir(with)));
-  CHECK_RETURN(pki::add(own.serving, pki_dir(with), "apiserver"));
-  CHECK_RETURN(pki::add(own.peer, pki_dir(with), "peer"));
-  OR_RETURN(auto admin, shared.ca.issue(pki::admin_subject(), now()));
-  kubeconfig::access access;
-  access.cluster = with.cluster;
-  access.server = "https://" + server;
-  access.ca_pem = shared.ca.cert().to_pem();
-  access.certificate_pem = admin.cert.to_pem();
-  access.key_pem = admin.secret.private_pem();
-  return kubeconfig::save(access, with.data_dir + "/kubeconfig");
-}
-
 failure no_address() {
   return {.reason = reason::bad_request,
           .message = "find this machine's address: it has no default route; give it with --set "
@@ -158,6 +121,8 @@ template <class T> result<admission> ask_for(role r, const enter_options& o) {
   if (r == role::master)
     given += "memberNumber: " + std::to_string(pki::random_number()) + "\n";
   OR_RETURN(auto wanted, load<T>(o, given));
+  if constexpr (std::is_same_v<T, settings::master>)
+    CHECK_RETURN(renewal::check_names(wanted));
   CHECK_RETURN(check_vacant(r, wanted.data_dir, pki_dir(wanted), o.ca_hash));
   OR_RETURN(
     auto in,
@@ -213,6 +178,7 @@ result<settings::master> found(const enter_options& o, founding begins) {
   if (with.reached_at().empty() || with.reached_at() == "0.0.0.0")
     return no_address();
   with.masters = {{with.name, with_port(with.reached_at(), with.link_port)}};
+  CHECK_RETURN(renewal::check_names(with));
   if (!begins.secrets) {
     OR_RETURN(begins.secrets, pki::adopt_shared_secrets(pki_dir(with), now()));
   }
@@ -226,7 +192,7 @@ result<settings::master> found(const enter_options& o, founding begins) {
       return system_failure("make " + with.data_dir, why.value());
     CHECK_RETURN(begins.fill(with));
   }
-  CHECK_RETURN(write_master(with, *begins.secrets, std::nullopt));
+  CHECK_RETURN(renewal::write_master(with, *begins.secrets, std::nullopt, now()));
   CHECK_RETURN(remember(with));
   return with;
 }
@@ -250,7 +216,7 @@ result<settings::master> join_as_master(const enter_options& o) {
   OR_RETURN(auto a, ask_for<settings::master>(role::master, o));
   OR_RETURN(auto shared, from_files(a.in.said));
   OR_RETURN(auto with, load<settings::master>(o, a.in.said.settings + a.given, {a.masters}));
-  CHECK_RETURN(write_master(with, shared, a.in.own));
+  CHECK_RETURN(renewal::write_master(with, shared, a.in.own, now()));
   CHECK_RETURN(remember(with));
   return with;
 }

@@ -56,6 +56,7 @@ result<kernel::tree> master::tree(bool schedules) {
   for (auto& part :
        {front(), door(), members(), backups(), renewer(), keeper(), trace_reader(host_, trace_)})
     edge.push_back(part);
+  edge.push_back(registrar());
   edge.push_back(gatherer());
   if (!with_.otlp_endpoint.empty())
     edge.push_back(trace_export(with_.otlp_endpoint, host_.archive(), trace_everywhere()));

@@ -79,7 +79,7 @@ std::vector<front::page_entry> master::pages() {
   const auto runs = chaos::host_pages({with_.name, with_.bind_address, with_.api_port,
                                        secrets_.shared.ca, ca_of(secrets_), followers});
   for (const auto& more : {console::pages(usher_.handle()), members_pages(members_.handle()),
-                           chaos::gateway_pages(chaos_gateway_), runs})
+                           chaos::gateway_pages(chaos_gateway_), certificate_pages(), runs})
     out.insert(out.end(), more.begin(), more.end());
   return out;
 }

@@ -8,6 +8,7 @@
 #include "actors/chaos/agent/gateway.hpp"
 #include "actors/console/usher.hpp"
 #include "actors/debug/gateway.hpp"
+#include "actors/main/certificates/registrar.hpp"
 #include "actors/main/join/door.hpp"
 #include "actors/main/master/backups.hpp"
 #include "actors/main/master/etcd_store.hpp"
@@ -76,7 +77,10 @@ private:
 
   // master_tls.cpp
   kernel::child renewer();
+  kernel::child registrar();
   kernel::child keeper();
+  std::map<std::string, std::string> reserved_addresses() const;
+  std::vector<front::page_entry> certificate_pages();
   void use(const std::string& name, const pki::credential& now);
   result<pki::tls_context> serving(const pki::credential& own) const;
   result<void> start_https();
@@ -99,6 +103,7 @@ private:
   kernel::stable<join::door_actor> door_;
   kernel::stable<console::usher_actor> usher_;
   kernel::stable<renewal::renewer_actor> renewer_;
+  kernel::stable<renewal::registrar_actor> registrar_{host_.process()};
   kernel::stable<members_page_actor> members_;
   kernel::stable<debug::gateway_actor> debug_{host_.process()};
   kernel::stable<chaos::gateway_actor> chaos_gateway_{host_.process()};

@@ -1,6 +1,6 @@
 #include "actors/main/master/master_secrets.hpp"
 
-#include "actors/main/master/renewal/plan.hpp"
+#include "actors/main/certificates/judge.hpp"
 #include "config/base/encoding.hpp"
 #include "config/pki/files.hpp"
 #include "store/seal/configuration.hpp"
@@ -15,27 +15,20 @@ std::string pki_dir_of(const settings::master& with) {
 
 result<secrets> load_secrets(const settings::master& with) {
   auto dir = pki_dir_of(with);
+  OR_RETURN(auto upkeep, renewal::start_upkeep(with, std::chrono::system_clock::now()));
   OR_RETURN(auto shared, pki::load_shared_secrets(dir));
   OR_RETURN(auto own, pki::load_master(dir));
-  auto now = std::chrono::system_clock::now();
-  for (auto [name, one] : {std::pair{"apiserver", &own.serving}, std::pair{"peer", &own.peer}}) {
-    if (renewal::due_at(one->cert, 1) > now)
-      continue; // else it was down while it should have been renewed
-    OR_RETURN(*one, shared.ca.issue(one->cert.about(), now, with.certificate_duration));
-    CHECK_RETURN(pki::replace(*one, dir, name));
-  }
   auto proxy_ca = shared.front_proxy_ca.cert();
   if (!with.proxy_ca_file.empty()) {
     OR_RETURN(auto text, pki::read_file(with.proxy_ca_file));
     OR_RETURN(proxy_ca, pki::certificate::from_pem(text));
   }
-  return secrets{std::move(shared), std::move(own), std::move(proxy_ca)};
+  return secrets{std::move(shared), std::move(own), std::move(proxy_ca), std::move(upkeep)};
 }
 
 authn::token_authority_ptr tokens_of(const settings::master& with,
                                      const pki::shared_secrets& shared) {
-  auto own = with.reached_at() + ":" + std::to_string(with.api_port);
-  auto address = "https://" + (with.public_endpoint.empty() ? own : with.public_endpoint);
+  auto address = renewal::server_of(with);
   return std::make_shared<const authn::token_authority>(
     authn::token_authority{.signs = shared.service_accounts,
                            .verifies = shared.token_verifiers(),

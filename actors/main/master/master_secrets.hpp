@@ -3,6 +3,7 @@
 
 #include "actors/api/auth/tokens.hpp"
 #include "actors/controllers/certificates/plan.hpp"
+#include "actors/main/certificates/upkeep.hpp"
 #include "config/pki/cluster.hpp"
 #include "config/settings/settings.hpp"
 #include "store/seal/keyring.hpp"
@@ -16,10 +17,11 @@ struct secrets {
   pki::shared_secrets shared;
   pki::master_credentials own;
   pki::certificate proxy_ca; // of front proxies
+  renewal::upkeep_ptr upkeep;
 };
 
 std::string pki_dir_of(const settings::master& with);
-/// Its own certificates that have ended are issued anew. Fails with what a file lacks.
+/// Repairs its own certificates and the kubeconfig first. Fails with what a file lacks.
 result<secrets> load_secrets(const settings::master& with);
 /// The cluster's authority, PEM.
 std::string ca_of(const secrets& s);

@@ -10,35 +10,62 @@
 
 namespace troupe::program {
 
-/// Signs the nodes' next certificates.
+std::map<std::string, std::string> master::reserved_addresses() const {
+  std::map<std::string, std::string> out{{settings::first_service_address(with_.net), ""},
+                                         {with_.virtual_ip, ""}};
+  for (const auto& m : masters_->get().all)
+    out.emplace(host_of(m.address), m.name);
+  return out;
+}
+
+/// Signs the next certificates of nodes that are linked.
 kernel::child master::renewer() {
-  renewal::renewer_dependencies d{.ca = secrets_.shared.ca,
-                                  .life = with_.certificate_duration,
-                                  .taken = [board = masters_, net = with_.net] {
-                                    std::set<std::string> out{settings::first_service_address(net)};
-                                    for (const auto& m : board->get().all)
-                                      out.insert(host_of(m.address));
-                                    return out;
-                                  }};
+  renewal::renewer_dependencies d{
+    .ca = secrets_.shared.ca, .life = with_.certificate_duration, .taken = [this] {
+      std::set<std::string> out;
+      for (const auto& [address, holder] : reserved_addresses())
+        out.insert(address);
+      return out;
+    }};
   d.skew = [seams = host_.seams()] { return seams.skew(); };
   return {.name = "renewer",
           .spawn = [d](const kernel::place& at) { return renewal::spawn_renewer(at, d); },
           .slot = renewer_.slot()};
 }
 
-/// Signs its own ones.
-kernel::child master::keeper() {
-  auto issue = [shared = secrets_.shared, life = with_.certificate_duration, seams = host_.seams()](
-                 const std::string& name, const pki::credential& old, instant now) {
-    const auto& by = name == "front-proxy-client" ? shared.front_proxy_ca : shared.ca;
-    return by.issue(old.cert.about(), now - seams.skew(), life); // TLS goes by the machine's clock
+/// And of those that are not.
+kernel::child master::registrar() {
+  const renewal::registrar_dependencies d{.api = wires_.api.front(),
+                                          .ca = secrets_.shared.ca,
+                                          .life = with_.certificate_duration,
+                                          .reserved = [this] { return reserved_addresses(); }};
+  return {.name = "registrar",
+          .spawn = [d](const kernel::place& at) { return renewal::spawn_registrar(at, d); },
+          .slot = registrar_.slot()};
+}
+
+std::vector<front::page_entry> master::certificate_pages() {
+  auto plead = [to = registrar_.handle()](const http::request& what, const api::user&,
+                                          const http::responder& back) {
+    kernel::tell(to, renewal::pleaded{std::make_shared<const http::request>(what), back});
   };
-  renewal::keeper_dependencies d{
+  auto show = [upkeep = secrets_.upkeep](const http::request&, const api::user&,
+                                         const http::responder& back) {
+    back.answer(renewal::pem_response(upkeep->authorities()));
+  };
+  return {{renewal::plea_path, front::page_rights::anybody, front::page_audit::recorded, plead},
+          {renewal::authorities_path, front::page_rights::anybody, front::page_audit::none, show}};
+}
+
+/// Keeps its own ones.
+kernel::child master::keeper() {
+  checks_.push_back({"certificates", [upkeep = secrets_.upkeep] { return upkeep->findings(); }});
+  const renewal::keeper_dependencies d{
     .kept = certificates_,
-    .dir = pki_dir_of(with_),
-    .files = reader_,
-    .ca = secrets_.shared.ca.cert(),
-    .issue = issue,
+    .files = secrets_.upkeep,
+    .thread = kernel::make_blocking_pool("certificates", 1),
+    .masters = [board = masters_, me = with_.name] { return renewal::apis_of(board->get(), me); },
+    .linked = [] { return true; },
     .use = [this](const std::string& name, const pki::credential& now) { use(name, now); }};
   return {.name = "certificates",
           .spawn = [d](const kernel::place& at) { return renewal::spawn_keeper(at, d); }};

@@ -37,13 +37,15 @@ namespace {
 struct secrets {
   pki::credential own;
   std::string ca_pem;
+  renewal::upkeep_ptr upkeep;
 };
 
 result<secrets> load_secrets(const settings::node& with) {
   auto dir = with.pki_dir.empty() ? with.data_dir + "/pki" : with.pki_dir;
+  OR_RETURN(auto upkeep, renewal::start_upkeep(with, std::chrono::system_clock::now()));
   OR_RETURN(auto own, pki::load_credential(dir, up::node_credential_name));
   OR_RETURN(auto ca, pki::read_file(dir + "/ca.crt"));
-  return secrets{std::move(own), std::move(ca)};
+  return secrets{std::move(own), std::move(ca), std::move(upkeep)};
 }
 
 constexpr std::size_t most_readers = 500; // of logs; a follower is one for as long as it lasts
@@ -158,18 +160,21 @@ result<pki::tls_context> node::serving(const pki::credential& own) const {
 
 /// A master signs its next certificate; links and HTTPS show it to whoever connects then.
 result<kernel::child> node::keeper() {
-  OR_RETURN(auto ca, pki::certificate::from_pem(secrets_.ca_pem));
+  checks_.push_back({"certificates", [upkeep = secrets_.upkeep] { return upkeep->findings(); }});
   auto use = [this](const std::string&, const pki::credential& now) {
     own_->set(now);
     if (auto tls = serving(now))
       https_->reload(std::move(*tls));
   };
+  auto linked = [this] {
+    return std::ranges::any_of(host_.links().status(), &kernel::link_status::up);
+  };
   renewal::keeper_dependencies d{.kept = certificates_,
-                                 .dir =
-                                   with_.pki_dir.empty() ? with_.data_dir + "/pki" : with_.pki_dir,
-                                 .files = files_,
-                                 .ca = std::move(ca),
-                                 .masters = [this] { return masters_->renewers(); },
+                                 .files = secrets_.upkeep,
+                                 .thread = kernel::make_blocking_pool("certificates", 1),
+                                 .masters = [this] { return renewal::apis_of(masters_->known()); },
+                                 .linked = linked,
+                                 .signers = [this] { return masters_->renewers(); },
                                  .use = use};
   return kernel::child{.name = "certificates", .spawn = [d](const kernel::place& at) {
                          return renewal::spawn_keeper(at, d);

@@ -33,6 +33,7 @@ public:
 
   /// Handles of their APIs, for the failover.
   client::api_servers servers() const;
+  masters_known known() const { return board_->get(); }
   /// Who signs certificates.
   std::vector<renewal::renewer_actor> renewers() const;
   /// Keeps everything up to date. `named` is told regularly what this process should be called.

@@ -1,6 +1,7 @@
 #include "actors/main/up/files.hpp"
 
-#include "config/kubeconfig/kubeconfig.hpp"
+#include "actors/main/certificates/judge.hpp"
+#include "actors/main/certificates/master_files.hpp"
 #include "config/pki/adoption.hpp"
 #include "config/pki/files.hpp"
 #include "config/pki/ownership.hpp"
@@ -13,12 +14,6 @@ namespace troupe::up {
 namespace {
 
 namespace fs = std::filesystem;
-
-/// Whether there is a certificate that will do until its process renews it.
-bool is_good(const std::string& dir, std::string_view name, instant now) {
-  auto there = pki::load_credential(dir, name);
-  return there && there->cert.valid_at(now + pki::life_of(there->cert) / 10);
-}
 
 result<pki::shared_secrets> shared_secrets(const layout& l, instant now) {
   auto dir = l.dir + "/pki";
@@ -34,7 +29,7 @@ result<pki::shared_secrets> shared_secrets(const layout& l, instant now) {
 result<void> prepare_masters(const layout& l, const pki::shared_secrets& shared, instant now) {
   for (const auto& who : l.certificates.masters) {
     auto dir = l.pki_dir(who.name);
-    if (is_good(dir, "apiserver", now) && is_good(dir, "peer", now))
+    if (fs::exists(dir + "/peer.crt")) // from then on it looks after them itself
       continue;
     auto life = l.masters.front().certificate_duration;
     OR_RETURN(auto made, pki::make_master(shared, who, l.certificates, now, life));
@@ -49,7 +44,11 @@ result<void> prepare_masters(const layout& l, const pki::shared_secrets& shared,
 result<void> prepare_nodes(const layout& l, const pki::shared_secrets& shared, instant now) {
   for (const auto& who : l.certificates.nodes) {
     auto dir = l.pki_dir(who.name);
-    if (is_good(dir, node_credential_name, now))
+    auto there = pki::load_credential(dir, node_credential_name);
+    // A good one is kept until its process renews it, and so is any while the clock seems wrong.
+    if (there
+        && (there->cert.valid_at(now + pki::life_of(there->cert) / 10)
+            || !shared.ca.cert().valid_at(now)))
       continue;
     auto life = l.masters.front().certificate_duration;
     OR_RETURN(auto made, pki::make_node(shared.ca, who, now, life));
@@ -61,39 +60,17 @@ result<void> prepare_nodes(const layout& l, const pki::shared_secrets& shared, i
   return {};
 }
 
-/// What somebody has edited, or what leads to another cluster, is kept as FILE.1, FILE.2...
-result<void> keep_copy(const std::string& file) {
-  int number = 1;
-  while (pki::is_taken(file + "." + std::to_string(number)))
-    ++number;
-  auto copy = file + "." + std::to_string(number);
-  std::error_code why;
-  fs::rename(file, copy, why);
-  if (why)
-    return system_failure("keep " + file + " as " + copy, why.value());
-  std::cerr << "troupe: " << file << " is written again; the old one is " << copy << std::endl;
-  return {};
-}
-
 result<void> prepare_kubeconfig(const layout& l, const pki::shared_secrets& shared, instant now) {
-  auto server = "https://127.0.0.1:" + std::to_string(l.api_port);
-  if (fs::exists(l.kubeconfig())) {
-    auto there = kubeconfig::load(l.kubeconfig());
-    auto own = there ? pki::certificate::from_pem(there->certificate_pem)
-                     : result<pki::certificate>{there.error()};
-    if (own && own->valid_at(now) && there->server == server
-        && there->ca_pem == shared.ca.cert().to_pem())
-      return {};
+  const auto& first = l.masters.front();
+  const bool is_new = !fs::exists(l.kubeconfig());
+  const renewal::admin_file file{l.kubeconfig(), first.cluster, renewal::server_of(first), true};
+  for (const auto& one : renewal::keep_admin_file(file, shared.ca, renewal::occasion::start, now)) {
+    if (one.is != checkup::severity::repaired)
+      return failure{.message = one.found + "; " + one.fix};
+    if (!is_new)
+      std::cerr << "troupe: " << one.found << "; " << one.fix << std::endl;
   }
-  if (!kubeconfig::is_replaceable(l.kubeconfig(), shared.ca.hash()))
-    CHECK_RETURN(keep_copy(l.kubeconfig()));
-  OR_RETURN(auto admin, shared.ca.issue(pki::admin_subject(), now));
-  kubeconfig::access access;
-  access.server = server;
-  access.ca_pem = shared.ca.cert().to_pem();
-  access.certificate_pem = admin.cert.to_pem();
-  access.key_pem = admin.secret.private_pem();
-  return kubeconfig::save(access, l.kubeconfig());
+  return {};
 }
 
 } // namespace
@@ -114,6 +91,7 @@ result<void> check_directory(const layout& l, instant now) {
 }
 
 result<void> prepare_files(const layout& l, instant now) {
+  CHECK_RETURN(renewal::check_names(l.masters.front()));
   std::error_code why;
   for (const auto& p : l.processes)
     fs::create_directories(l.dir + "/" + p.name, why);

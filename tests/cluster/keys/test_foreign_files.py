@@ -1,4 +1,5 @@
 """No command replaces or removes a file that Troupe did not make."""
+import contextlib
 import shutil
 import socket
 import ssl
@@ -29,8 +30,13 @@ def test_founding_and_renewal_use_the_keys_that_are_there(tmp_path):
         until(lambda: all(file.read_bytes() not in first for file in own), 60, "its certificates are renewed")
         assert before.items() <= contents(pki).items()
         old_client = ssl.create_default_context(cadata=before[pki / "ca.crt"].decode())
-        with socket.create_connection((master.address, 6443)) as connection:
-            old_client.wrap_socket(connection, server_hostname="api.example").close()
+
+        def shown():
+            with socket.create_connection((master.address, 6443)) as connection:
+                with contextlib.suppress(ssl.SSLCertVerificationError):
+                    with old_client.wrap_socket(connection, server_hostname="api.example") as secured:
+                        return ssl.DER_cert_to_PEM_cert(secured.getpeercert(True)).encode()
+        until(lambda: shown() not in (None, first[0]), 60, "the renewed one is served, with the old name")
 
 
 @pytest.mark.parametrize("command", ["master", "up"])

@@ -33,6 +33,8 @@ PAGES = [
     ("GET", "/troupe/console/code", BY_PATH, True, 405),
     ("GET", "/troupe/console/session", ANYBODY, True, 405),
     ("GET", "/troupe/join", ANYBODY, True, 405),
+    ("GET", "/troupe/certificate", ANYBODY, True, 405),
+    ("GET", "/troupe/authorities", ANYBODY, False, 200),
 ]
 
 

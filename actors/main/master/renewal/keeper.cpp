@@ -1,95 +1,69 @@
 #include "actors/main/master/renewal/keeper.hpp"
 
 #include "actors/kernel/actor.hpp"
-#include "actors/main/master/renewal/plan.hpp"
-#include "config/pki/cluster.hpp"
 
-#include <algorithm>
 #include <iostream>
 
 namespace troupe::renewal {
 
 namespace {
 
-constexpr duration write_deadline = 30s;
+constexpr duration look_deadline = 2min;
 constexpr duration answer_deadline = 5s;
+constexpr duration after_failure = 10s;
 
 struct keeper_state {
   keeper_state() = default;
   std::shared_ptr<const keeper_dependencies> with;
-  double spread = 0;
   std::size_t turn = 0; // which master is asked next
-  std::map<std::string, bool> busy;
 };
 using pointer = kernel::self_ptr<keeper_actor, keeper_state>;
 
-/// What did not work is tried again at the next look; until then the old one is good.
-void give_up(pointer self, const std::string& name, const failure& why) {
-  self->state.busy[name] = false;
-  std::cerr << "renew the certificate " << name << ": " << why.message << std::endl;
+void go_on(pointer self, const result<step>& done);
+
+void hand_back(pointer self, const result<std::string>& made) {
+  const auto& d = *self->state.with;
+  auto work = [files = d.files, around = surroundings{d.masters(), d.linked()}, clock = d.clock,
+               made]() -> result<step> { return files->answered(made, around, clock()); };
+  kernel::run(*self, *d.thread, work, look_deadline).then([self](const result<step>& done) {
+    go_on(self, done);
+  });
 }
 
-void write(pointer self, const std::string& name, const pki::credential& made) {
-  auto with = self->state.with;
-  kernel::run(
-    *self, *with->files, [with, name, made] { return pki::replace(made, with->dir, name); },
-    write_deadline)
-    .then([self, name, made](const result<void>& r) {
-      if (!r)
-        return give_up(self, name, r.error());
-      const auto& d = *self->state.with;
-      auto all = d.kept->get();
-      all.insert_or_assign(name, made);
-      d.kept->set(std::move(all));
-      self->state.busy[name] = false;
-      d.use(name, made);
-    });
-}
-
-void ask_master(pointer self, const std::string& name, const pki::credential& old) {
-  auto& s = self->state;
-  auto masters = s.with->masters();
-  auto secret = pki::key::generate();
-  auto asks = secret ? pki::signing_request::make(*secret, old.cert.about())
-                     : result<pki::signing_request>{secret.error()};
-  if (!asks)
-    return give_up(self, name, asks.error());
+void ask_master(pointer self, const std::string& request) {
+  auto masters = self->state.with->signers();
   if (masters.empty())
-    return give_up(self, name, {.message = "no master is known"});
-  auto to = masters[s.turn++ % masters.size()];
-  self->ask(to, renew{asks->to_pem()}, answer_deadline)
-    .then([self, name, secret = *secret](const result<renewed>& r) {
-      auto cert =
-        r ? pki::certificate::from_pem(r->certificate) : result<pki::certificate>{r.error()};
-      if (!cert)
-        return give_up(self, name, cert.error());
-      if (!cert->signed_by(self->state.with->ca) || !cert->public_key().same_public(secret))
-        return give_up(self, name, {.message = "the answer holds another's certificate"});
-      write(self, name, {*cert, secret});
+    return hand_back(self, failure{.message = "no master is known"});
+  self->ask(masters[self->state.turn++ % masters.size()], renew{request}, answer_deadline)
+    .then([self](const result<renewed>& r) {
+      hand_back(self, r ? result<std::string>{r->certificate} : result<std::string>{r.error()});
     });
 }
 
-void replace(pointer self, const std::string& name, const pki::credential& old) {
-  auto& s = self->state;
-  if (std::exchange(s.busy[name], true))
-    return;
-  if (!s.with->issue)
-    return ask_master(self, name, old);
-  auto made = s.with->issue(name, old, self->now());
-  if (!made)
-    return give_up(self, name, made.error());
-  write(self, name, *made);
+void go_on(pointer self, const result<step>& done) {
+  if (!done) {
+    std::cerr << "look at the certificates: " << done.error().message << std::endl;
+    return self->after(after_failure, look_at_certificates{});
+  }
+  const auto& d = *self->state.with;
+  const auto before = d.kept->get();
+  d.kept->set(done->held);
+  for (const auto& [name, one] : done->held)
+    if (const auto& was = before.at(name).cert;
+        was.native() != one.cert.native() && was.to_pem() != one.cert.to_pem())
+      d.use(name, one);
+  if (!done->request.empty())
+    return ask_master(self, done->request);
+  self->after(done->wait, look_at_certificates{});
 }
 
 void look(pointer self) {
-  auto& s = self->state;
-  duration wait = 1min;
-  for (const auto& [name, one] : s.with->kept->get()) {
-    wait = std::min(wait, look_every(one.cert));
-    if (due_at(one.cert, s.spread) <= self->now())
-      replace(self, name, one);
-  }
-  self->after(wait, look_at_certificates{});
+  const auto& d = *self->state.with;
+  auto work = [files = d.files, around = surroundings{d.masters(), d.linked()},
+               clock = d.clock]() -> result<step> { return files->look(around, clock()); };
+  kernel::run(*self, *d.thread, work, look_deadline).then([self](const result<step>& done) {
+    go_on(self, done);
+  });
 }
 
 } // namespace
@@ -98,13 +72,19 @@ keeper_actor spawn_keeper(const kernel::place& at, keeper_dependencies with) {
   return kernel::spawn<keeper_actor, keeper_state>(
     at,
     [](pointer self, keeper_dependencies d) -> keeper_actor::behavior_type {
-      auto random = self->process().random(self->path());
-      self->state.spread = static_cast<double>(random.below(1000)) / 1000.0;
       self->state.with = std::make_shared<const keeper_dependencies>(std::move(d));
       look(self);
       return {[self](const look_at_certificates&) { look(self); }};
     },
     std::move(with));
+}
+
+std::vector<master_at> apis_of(const program::masters_known& known, const std::string& but) {
+  std::vector<master_at> out;
+  for (const auto& m : known.all)
+    if (m.name != but)
+      out.push_back({m.name, program::host_of(m.address), known.api_port});
+  return out;
 }
 
 std::string metrics_of(const certificates& all) {

@@ -1,4 +1,5 @@
 // When certificates are renewed, whom a master signs for, and what a keeper does with time.
+#include "actors/main/certificates/master_files.hpp"
 #include "actors/main/master/renewal/keeper.hpp"
 #include "actors/main/master/renewal/plan.hpp"
 #include "config/pki/cluster.hpp"
@@ -94,44 +95,44 @@ TEST_CASE("replace: whenever it is cut short, a whole pair is found") {
   CHECK(found() == 1);
 }
 
-/// A keeper with one certificate of 100 s.
+/// The keeper of a master whose certificates live 100 s.
 struct kept {
   folder at;
   deterministic actors;
-  pki::authority ca = make_ca(actors.now());
-  pki::credential first = ca.issue(pki::node_subject("n1"), actors.now(), 100s).value();
-  certificates_ptr board = std::make_shared<certificates_board>(certificates{{"x", first}});
+  settings::master with;
+  certificates_ptr board;
   std::vector<std::string> used;
-  bool fails = false;
 
   kept() {
-    REQUIRE(pki::save(first, at.path, "x"));
+    with.name = "m";
+    with.data_dir = at.path;
+    with.certificate_duration = 100s;
+    REQUIRE(write_master(with, pki::make_shared_secrets(actors.now()).value(), {}, actors.now()));
+    auto files = start_upkeep(with, actors.now()).value();
+    board = std::make_shared<certificates_board>(files->look({}, actors.now()).held);
     spawn_keeper(
       actors.at("keeper"),
       {.kept = board,
-       .dir = at.path,
-       .files = actors.world.make_pool(actors.process, 1),
-       .ca = ca.cert(),
-       .issue = [this](const std::string&, const pki::credential& old,
-                       instant now) -> result<pki::credential> {
-         if (fails)
-           return failure{.message = "no"};
-         return ca.issue(old.cert.about(), now, 100s);
-       },
-       .use = [this](const std::string& name, const pki::credential&) { used.push_back(name); }});
+       .files = files,
+       .thread = actors.world.make_pool(actors.process, 1),
+       .masters = [] { return std::vector<master_at>{}; },
+       .linked = [] { return true; },
+       .use = [this](const std::string& name, const pki::credential&) { used.push_back(name); },
+       .clock = [this] { return actors.now(); }});
   }
-  pki::certificate now() { return board->get().at("x").cert; }
+  pki::certificate now() { return board->get().at("peer").cert; }
 };
 
 TEST_CASE("keeper: a certificate has its successor, on disk and in use, before it ends") {
   kept k;
+  const auto first = k.now();
   k.actors.advance(60s);
   CHECK(k.used.empty());
   k.actors.advance(35s);
-  CHECK(k.used == std::vector<std::string>{"x"});
-  CHECK(k.now().not_after() > k.first.cert.not_after());
-  CHECK(k.now().about() == k.first.cert.about());
-  auto on_disk = pki::load_credential(k.at.path, "x");
+  CHECK(k.used == std::vector<std::string>{"apiserver", "peer"});
+  CHECK(k.now().not_after() > first.not_after());
+  CHECK(k.now().about() == first.about());
+  auto on_disk = pki::load_credential(k.at.path + "/pki", "peer");
   REQUIRE(on_disk);
   CHECK(on_disk->cert.to_pem() == k.now().to_pem());
   for (int i = 0; i < 5; ++i) { // and so on, with nobody doing anything
@@ -142,12 +143,13 @@ TEST_CASE("keeper: a certificate has its successor, on disk and in use, before i
 
 TEST_CASE("keeper: what could not be renewed is tried again while the old one is good") {
   kept k;
-  k.fails = true;
-  k.actors.advance(92s);
+  const auto key = k.at.path + "/pki/ca.key";
+  fs::rename(key, key + ".away");
+  k.actors.advance(90s);
   CHECK(k.used.empty());
-  k.fails = false;
+  fs::rename(key + ".away", key);
   k.actors.advance(6s);
-  CHECK(k.used.size() == 1);
+  CHECK(k.used.size() == 2);
   CHECK(k.now().valid_at(k.actors.now()));
 }
 
