@@ -1,4 +1,6 @@
 // Nodes: why one is not ready, or takes no pods.
+#include "actors/checkup/reports.hpp"
+#include "actors/why/pods.hpp"
 #include "actors/why/situations.hpp"
 
 #include <algorithm>
@@ -31,7 +33,42 @@ bool follows_from_conditions(const std::string& taint) {
   return taint.starts_with("node.kubernetes.io/");
 }
 
+checkup::findings problems_on(const json& node) {
+  auto out = checkup::findings_in(node, checkup::machine_condition);
+  for (auto& one : checkup::findings_in(node, checkup::master_condition)) {
+    one.found = "its master: " + one.found;
+    out.push_back(std::move(one));
+  }
+  return out;
+}
+
 } // namespace
+
+void add_machine_problems(const json& node, finding& out) {
+  for (const auto& one : problems_on(node)) {
+    out.evidence.push_back("node " + name_of(node) + ": " + one.reason + ": " + one.found);
+    if (!one.fix.empty())
+      out.change.push_back("on " + name_of(node) + ": " + one.fix);
+  }
+}
+
+std::optional<finding> node_unfit(const facts&, const json& o) {
+  const auto all = problems_on(o);
+  if (all.empty() || all.front().is != checkup::severity::unfit)
+    return std::nullopt;
+  finding out{.says = "is not ready: " + all.front().found, .evidence = {}, .change = {}};
+  add_machine_problems(o, out);
+  return out;
+}
+
+std::optional<finding> node_has_problem(const facts&, const json& o) {
+  const auto all = problems_on(o);
+  if (all.empty())
+    return std::nullopt;
+  finding out{.says = "has a problem: " + all.front().found, .evidence = {}, .change = {}};
+  add_machine_problems(o, out);
+  return out;
+}
 
 std::optional<finding> node_never_spoke(const facts& f, const json& o) {
   const auto* c = condition(o, "Ready");
@@ -78,6 +115,7 @@ std::optional<finding> node_not_ready(const facts& f, const json& o) {
     out.change = {"wait until the machine is back, or switch it on again"};
   if (const auto* e = event_of(f, o, {"NodeNotReady"}))
     out.evidence.push_back(told(f, *e));
+  add_machine_problems(o, out);
   return out;
 }
 

@@ -96,6 +96,7 @@ std::optional<finding> pod_node_silent(const facts& f, const json& pod) {
     if (text(t, {"key"}) == "node.kubernetes.io/unreachable" && t.contains("tolerationSeconds"))
       out.evidence.push_back("it tolerates that for " + text(t, {"tolerationSeconds"})
                              + " s, then it is deleted");
+  add_machine_problems(*node, out);
   return out;
 }
 
@@ -188,10 +189,13 @@ std::optional<finding> pod_sandbox(const facts& f, const json& pod) {
   if (!lives_on_node(pod) || e == nullptr || holds(pod, "PodReadyToStartContainers"))
     return std::nullopt;
   auto node = text(pod, {"spec", "nodeName"});
-  return finding{
+  finding out{
     .says = "has no sandbox on " + node + ": the runtime or the pod network fails there",
     .evidence = {told(f, *e)},
     .change = {"troupe why node/" + node, "delete the pod: the next one may go to another node"}};
+  if (const auto* on = node_of(f, pod))
+    add_machine_problems(*on, out);
+  return out;
 }
 
 std::optional<finding> pod_command(const facts& f, const json& pod) {

@@ -33,6 +33,8 @@ std::string logs_command(const json& pod, const container_view& c, bool previous
 /// The node of the pod; null: there is none, or it was not read.
 const json* node_of(const facts& f, const json& pod);
 bool is_ready_node(const json& node);
+/// Adds what the checks of its machine have found, each with its fix.
+void add_machine_problems(const json& node, finding& out);
 
 /// Adds why the pod is on its node: who chose it, and which others would do.
 void add_place(const facts& f, const json& pod, finding& out);

@@ -1,5 +1,6 @@
 // Pods that have no node yet.
 #include "actors/why/placement.hpp"
+#include "actors/why/pods.hpp"
 #include "actors/why/situations.hpp"
 
 #include <algorithm>
@@ -143,6 +144,11 @@ std::optional<finding> pod_fits_nowhere(const facts& f, const json& pod) {
         && std::find(out.change.begin(), out.change.end(), o.change) == out.change.end())
       out.change.push_back(o.change);
   }
+  constexpr int most_nodes = 3;
+  int shown = 0;
+  for (const auto* node : all(f, "nodes", ""))
+    if (!is_ready_node(*node) && holds(*node, "MachineProblem") && shown++ < most_nodes)
+      add_machine_problems(*node, out);
   add_last_word(f, pod, out);
   return out;
 }

@@ -83,8 +83,8 @@ tells namespace_finalizers, namespace_failure, namespace_empties, namespace_held
 tells claim_in_use, claim_lost, claim_class, claim_waits_for_pod, claim_unbound, claim_bound,
   volume_in_use, volume_released, volume_state;
 // node.cpp
-tells node_never_spoke, node_silent, node_not_ready, node_pressure, node_cordoned, node_tainted,
-  node_ready;
+tells node_never_spoke, node_silent, node_unfit, node_not_ready, node_pressure, node_has_problem,
+  node_cordoned, node_tainted, node_ready;
 // any.cpp
 tells object_set_aside, object_held, object_idle, budget_blocks, quota_full, object_condition,
   object_warned;

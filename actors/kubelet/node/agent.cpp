@@ -40,7 +40,8 @@ using pointer = kernel::self_ptr<agent_actor, agent_state>;
 void next_look(pointer self) {
   auto& s = self->state;
   s.looking = false;
-  self->after(s.was_ready && !s.outdated ? s.with.update : s.with.hurry, agent_tick{s.looks});
+  const auto unfit = s.registered && s.reading.checked && s.reading.checked->unfit; // that may last
+  self->after((s.was_ready || unfit) && !s.outdated ? s.with.update : s.with.hurry, agent_tick{s.looks});
 }
 
 json parsed(std::string_view text) {
@@ -57,8 +58,7 @@ void report(pointer self) {
   auto& s = self->state;
   auto before = parsed(s.sent);
   auto status = node_status(s.with.node, s.reading, before, self->now());
-  auto ready = s.reading.problem.empty() && s.reading.health.runtime_ready
-               && s.reading.health.network_ready && !s.reading.shuts_down;
+  auto ready = says_ready(status);
   auto due = self->now() - s.sent_at >= s.with.report;
   if (!due && !differs(before, status))
     return next_look(self);
@@ -206,6 +206,7 @@ void look(pointer self) {
     self->state.reading.network = network->get();
   s.reading.pressed = s.with.boards->pressed.get();
   s.reading.shuts_down = s.with.boards->shuts_down.get();
+  s.reading.checked = s.with.boards->checked.get();
   s.reading.devices = s.with.boards->devices.get();
   auto machine = self->state.with.host;
   kernel::run(

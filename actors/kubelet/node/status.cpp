@@ -76,7 +76,32 @@ std::string ready_text(const runtime::machine_facts& machine) {
   return out;
 }
 
-std::vector<verdict> verdicts_of(const node_reading& r) {
+const json* find_condition(const json& status, const std::string& type) {
+  if (!status.is_object() || !status.contains("conditions"))
+    return nullptr;
+  for (const auto& condition : status["conditions"])
+    if (condition.value("type", std::string()) == type)
+      return &condition;
+  return nullptr;
+}
+
+/// Why the machine's checks keep the node from being Ready; empty: they do not.
+std::string unfit_text(const std::optional<machine_verdict>& checked, const json& before) {
+  if (!checked || (checked->known ? !checked->unfit : says_ready(before)))
+    return {};
+  auto first_line = [](const std::string& text) { return text.substr(0, text.find('\n')); };
+  if (checked->known)
+    return first_line(checked->message);
+  const auto* problem = find_condition(before, "MachineProblem");
+  const auto* ready = find_condition(before, "Ready");
+  if (problem != nullptr && ready != nullptr)
+    if (auto was = first_line(problem->value("message", ""));
+        !was.empty() && ready->value("message", "").starts_with(was))
+      return was;
+  return "the machine has not been checked yet";
+}
+
+std::vector<verdict> verdicts_of(const node_reading& r, const json& before) {
   std::vector<verdict> out;
   auto memory = r.pressed.memory;
   out.push_back({"MemoryPressure", memory,
@@ -90,9 +115,14 @@ std::vector<verdict> verdicts_of(const node_reading& r) {
                  r.pressed.pids ? "KubeletHasInsufficientPID" : "KubeletHasSufficientPID",
                  r.pressed.pids ? "kubelet has insufficient PID available"
                                 : "kubelet has sufficient PID available"});
-  std::string why;
+  const auto judged = r.checked && r.checked->known;
+  if (judged)
+    out.push_back({"MachineProblem", r.checked->wrong, r.checked->reason, r.checked->message});
+  auto why = unfit_text(r.checked, before);
   if (r.shuts_down)
     why = "node is shutting down";
+  else if (judged && !why.empty())
+    why += r.problem.empty() ? "" : "; container runtime is down: " + r.problem;
   else if (!r.problem.empty())
     why = "container runtime is down: " + r.problem;
   else if (!r.health.runtime_ready)
@@ -105,15 +135,6 @@ std::vector<verdict> verdicts_of(const node_reading& r) {
   out.push_back(
     {"Ready", why.empty(), why.empty() ? "KubeletReady" : "KubeletNotReady", std::move(text)});
   return out;
-}
-
-const json* find_condition(const json& status, const std::string& type) {
-  if (!status.is_object() || !status.contains("conditions"))
-    return nullptr;
-  for (const auto& condition : status["conditions"])
-    if (condition.value("type", std::string()) == type)
-      return &condition;
-  return nullptr;
 }
 
 json conditions_of(const std::vector<verdict>& verdicts, const json& before, instant now) {
@@ -256,7 +277,7 @@ json node_status(const node_settings& settings, const node_reading& r, const jso
   addresses.push_back({{"type", "Hostname"}, {"address", settings.name}});
   json out{{"capacity", resource_list(capacity_of(r.machine), settings.max_pods)},
            {"allocatable", resource_list(allocatable_of(settings, r.machine), settings.max_pods)},
-           {"conditions", conditions_of(verdicts_of(r), before, now)},
+           {"conditions", conditions_of(verdicts_of(r, before), before, now)},
            {"addresses", std::move(addresses)},
            {"daemonEndpoints", {{"kubeletEndpoint", {{"Port", settings.port}}}}},
            {"nodeInfo", std::move(info)},
@@ -265,6 +286,11 @@ json node_status(const node_settings& settings, const node_reading& r, const jso
     out["runtimeHandlers"] = handlers_of(r.health);
   add_extended(out, r.devices, before);
   return out;
+}
+
+bool says_ready(const json& status) {
+  const auto* ready = find_condition(status, "Ready");
+  return ready != nullptr && ready->value("status", "") == "True";
 }
 
 bool differs(const json& a, const json& b) {

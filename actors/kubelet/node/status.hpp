@@ -45,12 +45,22 @@ struct pressure {
 /// By resource; the healthy ones are available.
 using device_counts = std::map<std::string, runtime::stock>;
 
+/// What the checks of the machine say: the condition MachineProblem.
+struct machine_verdict {
+  bool known = false; // not before their first round: until then the Node stays as it is
+  bool wrong = false;
+  bool unfit = false; // the first line of the message is why the node is not Ready
+  std::string reason{};
+  std::string message{};
+};
+
 /// What the kubelet's parts know of the node, each written by one of them.
 struct node_boards {
   board<amounts> allocatable; // huge pages may be set aside at any time
   board<pressure> pressed;
   board<bool> shuts_down;
   board<device_counts> devices;
+  board<std::optional<machine_verdict>> checked; // nothing: nobody checks this node
   /// The uids of the pods that may be using devices; nothing: they are not all known yet.
   board<std::optional<std::set<std::string>>> device_users;
 };
@@ -65,6 +75,7 @@ struct node_reading {
   pressure pressed;
   bool shuts_down = false;
   device_counts devices;
+  std::optional<machine_verdict> checked{};
 };
 
 amounts capacity_of(const runtime::machine_facts& machine);
@@ -80,6 +91,9 @@ nlohmann::json new_node(const node_settings& settings, const runtime::machine_fa
 /// turn keep their times, those of others are kept.
 nlohmann::json node_status(const node_settings& settings, const node_reading& reading,
                            const nlohmann::json& before, instant now);
+
+/// Whether a NodeStatus has the condition Ready=True.
+bool says_ready(const nlohmann::json& status);
 
 /// Whether the patch `b` changes more of the status `a` than heartbeats.
 bool differs(const nlohmann::json& a, const nlohmann::json& b);

@@ -1,14 +1,16 @@
 // status and kill: what runs, and its end.
+#include "actors/checkup/reports.hpp"
 #include "actors/main/commands/cluster.hpp"
 #include "actors/main/program.hpp"
 #include "actors/main/up/control.hpp"
+#include "config/base/printable.hpp"
 #include "config/base/process_names.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <iomanip>
 #include <iostream>
-#include <set>
+#include <map>
 
 namespace troupe::program {
 namespace {
@@ -18,37 +20,48 @@ using nlohmann::json;
 json master_row(const up::process_state& p, const result<json>& told) {
   json row = {{"name", p.name}, {"pid", p.pid},   {"address", p.address}, {"role", "follower"},
               {"ready", false}, {"rss_bytes", 0}, {"pss_bytes", 0},       {"restarts", p.restarts}};
+  row["findings"] = json::array();
   if (!told)
     return row;
   row["ready"] = told->value("leader", "") != "";
-  for (const char* key : {"role", "pid", "rss_bytes", "pss_bytes", "store"})
+  for (const char* key : {"role", "pid", "rss_bytes", "pss_bytes", "store", "findings"})
     if (told->contains(key))
       row[key] = told->at(key);
   return row;
 }
 
-json node_row(const up::process_state& p, const result<json>& told,
-              const std::set<std::string>& ready) {
-  json row = {{"name", p.name},        {"pid", p.pid},
-              {"address", p.address},  {"ready", ready.contains(member_of_process(p.name))},
-              {"rss_bytes", 0},        {"pss_bytes", 0},
-              {"restarts", p.restarts}};
+/// `node`: its Node, which stands in for a process that does not answer.
+json node_row(const up::process_state& p, const result<json>& told, const json& node) {
+  json row = {{"name", p.name}, {"pid", p.pid},   {"address", p.address},  {"ready", false},
+              {"rss_bytes", 0}, {"pss_bytes", 0}, {"restarts", p.restarts}};
+  for (const auto& c : node.value(json::json_pointer("/status/conditions"), json::array()))
+    if (c.value("type", "") == "Ready")
+      row["ready"] = c.value("status", "") == "True";
+  row["findings"] = json::array();
+  for (const auto& one : checkup::findings_in(node, checkup::machine_condition))
+    row["findings"].push_back(checkup::as_json(one));
   if (told) // not the pid: a node knows only that in its own namespace, here somebody else's
-    for (const char* key : {"rss_bytes", "pss_bytes"})
+    for (const char* key : {"rss_bytes", "pss_bytes", "findings"})
       if (told->contains(key))
         row[key] = told->at(key);
   return row;
 }
 
-std::set<std::string> ready_nodes(cluster_client& cluster) {
-  std::set<std::string> out;
-  auto nodes = cluster.api("/api/v1/nodes");
-  if (!nodes)
-    return out;
-  for (const auto& n : nodes->value("items", json::array()))
-    for (const auto& c : n.value(json::json_pointer("/status/conditions"), json::array()))
-      if (c.value("type", "") == "Ready" && c.value("status", "") == "True")
-        out.insert(n.at("metadata").value("name", ""));
+std::map<std::string, json> nodes_by_name(cluster_client& cluster) {
+  std::map<std::string, json> out;
+  if (auto nodes = cluster.api("/api/v1/nodes"))
+    for (const auto& n : nodes->value("items", json::array()))
+      out[n.at("metadata").value("name", "")] = n;
+  return out;
+}
+
+std::string problems_of(const json& row, const std::string& role) {
+  std::string out;
+  for (const auto& one : row.at("findings"))
+    out += printable_line((one.value("severity", "") == "unfit" ? "UNFIT " : "PROBLEM ") + role + " "
+                          + row.value("name", "") + ": " + one.value("reason", "") + ": "
+                          + one.value("found", ""))
+           + "\n  fix: " + printable_line(one.value("fix", "")) + "\n";
   return out;
 }
 
@@ -59,7 +72,7 @@ json gather(cluster_client& cluster) {
               {"nodes", json::array()},
               {"actors", json::array()},
               {"balancers", json::array()}};
-  auto ready = ready_nodes(cluster);
+  auto nodes = nodes_by_name(cluster);
   for (const auto& p : cluster.state().processes) {
     if (p.kind == "balancer") {
       out["balancers"].push_back({{"name", p.name},
@@ -79,7 +92,8 @@ json gather(cluster_client& cluster) {
         out["leader"] = told->at("leader");
       }
     } else {
-      out["nodes"].push_back(node_row(p, told, ready));
+      const auto node = nodes.try_emplace(member_of_process(p.name), json::object()).first;
+      out["nodes"].push_back(node_row(p, told, node->second));
     }
     if (told)
       for (const auto& a : told->value("actors", json::array()))
@@ -110,8 +124,12 @@ void print(const json& all) {
   for (const auto& m : all.at("masters"))
     if (auto why = m.value(json::json_pointer("/store/why"), ""); !why.empty())
       alarms += "ALARM " + m.value("name", "") + ": " + why + "\n";
-  for (const auto& n : all.at("nodes"))
+  for (const auto& m : all.at("masters"))
+    alarms += problems_of(m, "master");
+  for (const auto& n : all.at("nodes")) {
     line(n, "node");
+    alarms += problems_of(n, "node");
+  }
   if (!alarms.empty())
     std::cout << "\n" << alarms;
   std::cout << "\n"

@@ -143,7 +143,9 @@ result<int> master::run(bool schedules) {
         host_.links().dial({m.name, kernel::role::master}, *at);
   CHECK_RETURN(start_https());
   CHECK_RETURN(start_console());
+  add_checkup(t);
   auto code = host_.run(std::move(t), [this](caf::actor_system& system) { leave(system); });
+  checkup_.stop();
   stop_https(); // if a death ended it
   return code;
 }

@@ -123,6 +123,15 @@ void master::add_debugger(kernel::tree& to) {
   to.children.push_back(debug::agent_child(host_.process(), host_.links(), leadership));
 }
 
+void master::add_checkup(kernel::tree& to) {
+  to.children.push_back(checkup_.child({.all = std::move(checks_),
+                                        .period = with_.checkup_period,
+                                        .name = with_.name,
+                                        .is_master = true,
+                                        .api = wires_.api.front(),
+                                        .as = authz::internal_user("checkup")}));
+}
+
 void master::add_chaos(kernel::tree& to) {
   host_.seams().name_by(is_master());
   auto masters = [board = masters_] {

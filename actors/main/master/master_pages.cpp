@@ -50,8 +50,14 @@ std::vector<front::page_entry> master::pages() {
   };
   auto out = process_pages(
     host_.process(), host_.archive(),
-    [this](nlohmann::json& to) { add_status(to, with_, status(), host_.links()); },
-    [this] { return metrics_of(status()) + flows_->text() + meters_->text() + observers_->text(); },
+    [this](nlohmann::json& to) {
+      add_status(to, with_, status(), host_.links());
+      to["findings"] = checkup::as_json(checkup_.now());
+    },
+    [this] {
+      return metrics_of(status()) + flows_->text() + meters_->text() + observers_->text()
+             + checkup::metrics_of(checkup_.now());
+    },
     [d = trace_everywhere()](const http::request& what, const api::user& who) {
       return trace_of_all(d, what, who);
     });

@@ -6,6 +6,7 @@
 #include "actors/api/front/webhook.hpp"
 #include "actors/api/outbound/clients.hpp"
 #include "actors/chaos/agent/gateway.hpp"
+#include "actors/checkup/checkup.hpp"
 #include "actors/console/usher.hpp"
 #include "actors/debug/gateway.hpp"
 #include "actors/main/certificates/registrar.hpp"
@@ -68,6 +69,7 @@ private:
   kernel::child backups();
   void add_debugger(kernel::tree& to);
   void add_chaos(kernel::tree& to);
+  void add_checkup(kernel::tree& to);
 
   // master_pages.cpp
   master_status status() const;
@@ -131,6 +133,7 @@ private:
   checkup::checks checks_; // its parts add theirs while it is assembled
   std::unique_ptr<http::server> https_;
   std::unique_ptr<http::server> console_; // null: no port of its own
+  checkup::examiner checkup_;             // ends before what its checks use
 };
 
 } // namespace troupe::program

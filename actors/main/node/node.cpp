@@ -4,11 +4,13 @@
 #include "actors/api/http/mapping.hpp"
 #include "actors/chaos/agent/gateway.hpp"
 #include "actors/chaos/agent/host_body.hpp"
+#include "actors/checkup/checkup.hpp"
 #include "actors/client/failover.hpp"
 #include "actors/client/types.hpp"
 #include "actors/debug/agent.hpp"
 #include "actors/kernel/elastic_pool.hpp"
 #include "actors/kubelet/pod/make.hpp"
+#include "actors/kubelet/requests.hpp"
 #include "actors/kubelet/server/gate.hpp"
 #include "actors/kubelet/server/server.hpp"
 #include "actors/main/master/renewal/keeper.hpp"
@@ -89,6 +91,7 @@ private:
   kernel::child names_child();
   result<kernel::child> hollow_child();
   kernel::child chaos_child();
+  kernel::child checkup_child();
   http::response import_image(const http::request& what);
   void be_called(const std::string& name);
 
@@ -125,6 +128,8 @@ private:
   node_kubelet kubelet_{with_, runtime_};
   std::unique_ptr<http::server> https_;
   checkup::checks checks_; // its parts add theirs while it is assembled
+  std::function<void(const checkup::verdict&)> tell_kubelet_;
+  checkup::examiner checkup_; // ends before what its checks use
 };
 
 http::response node::import_image(const http::request& what) {
@@ -208,10 +213,12 @@ result<void> node::start_https() {
           {.reason = reason::too_many_requests, .message = "too much is being imported"}));
     });
   pages.push_back(chaos::agent_page(host_.process(), chaos_));
-  auto metrics = [kept = certificates_, dns = dns_.server] {
-    return renewal::metrics_of(kept->get()) + (dns ? dns->metrics() : "");
+  auto metrics = [this, kept = certificates_, dns = dns_.server] {
+    return renewal::metrics_of(kept->get()) + (dns ? dns->metrics() : "")
+           + checkup::metrics_of(checkup_.now());
   };
-  for (auto& p : process_pages(host_.process(), host_.archive(), {}, metrics))
+  auto status = [this](nlohmann::json& to) { to["findings"] = checkup::as_json(checkup_.now()); };
+  for (auto& p : process_pages(host_.process(), host_.archive(), status, metrics))
     pages.push_back(std::move(p));
   front::page_judge judge = [gate = gate_.handle()](auto what, const api::user& who, auto then) {
     kernel::tell(gate, kubelet::knocked{std::move(what), who, std::move(then)});
@@ -262,6 +269,11 @@ result<kernel::tree> node::kubelet_tree() {
   OR_RETURN(auto parts, kubelet_.assemble(host_.process(), std::move(wishes)));
   recorder_ = parts.recorder.handle();
   engine_ = parts.engine.handle();
+  parts.boards->checked.set(kubelet::machine_verdict{});
+  tell_kubelet_ = [boards = parts.boards, to = parts.reporter.handle()](const checkup::verdict& v) {
+    boards->checked.set(kubelet::machine_verdict{true, v.wrong, v.unfit, v.reason, v.message});
+    kernel::tell(to, kubelet::node_changed{});
+  };
   kubelet::server_settings serves{
     .manager = parts.manager, .engine = parts.engine, .node = parts.facts, .readers = logs_};
   parts.tree.children.push_back(
@@ -339,6 +351,15 @@ kernel::child node::chaos_child() {
                             {chaos::make_host_body(std::move(facts)), engine_});
 }
 
+kernel::child node::checkup_child() {
+  return checkup_.child({.all = std::move(checks_),
+                         .period = with_.checkup_period,
+                         .name = with_.name,
+                         .api = api_.handle(),
+                         .as = kubelet::node_user(with_.name),
+                         .changed = tell_kubelet_});
+}
+
 result<kernel::tree> node::tree() {
   OR_RETURN(auto kubelet, kubelet_tree());
   OR_RETURN(auto network, network_child());
@@ -379,7 +400,9 @@ result<int> node::run() {
   OR_RETURN(auto t, tree());
   t.children.push_back(debug::agent_child(host_.process(), host_.links()));
   t.children.push_back(chaos_child());
+  t.children.push_back(checkup_child());
   auto code = host_.run(std::move(t));
+  checkup_.stop();
   https_->stop(1s);
   network_pool_.reset(); // waits for the work under way
   if (pods_stay(runtime_))

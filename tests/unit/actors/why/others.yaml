@@ -130,6 +130,18 @@
       "container runtime is down: connection refused"]}}]
   situation: node-not-ready
   says: ["container runtime is down: connection refused", see containerd]
+- rule: a node's machine is unfit
+  why: node/n1
+  objects: [{kind: Node, name: n1, conditions: {Ready: [False, KubeletNotReady, "Dead: no runc; fix: install it"],
+      MachineProblem: [True, Dead, "Dead: no runc; fix: install it\nSlow: swap is on; fix: swapoff -a"]}}]
+  situation: node-unfit
+  says: ["is not ready: no runc", "on n1: install it", "on n1: swapoff -a"]
+- rule: the master on a node's machine has a finding
+  why: node/n1
+  objects: [{kind: Node, name: n1, conditions: {Ready: [True],
+      MasterProblem: [True, SnapshotFailed, "SnapshotFailed: no room; fix: make room"]}}]
+  situation: node-problem
+  says: ["has a problem: its master: no room", "on n1: make room"]
 - rule: a node is short of disk space, and cordoned too
   why: node/n1
   objects: [{kind: Node, name: n1, conditions: {Ready: [True], DiskPressure: [True, KubeletHasDiskPressure,
