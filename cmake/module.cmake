@@ -51,7 +51,7 @@ endfunction()
 
 # Modules that no request, write or pod waits for: -O1 takes a third less time than -O2.
 set(troupe_cold_modules
-  "^(actors_(main|chaos|debug|console|bench$)|why$|chaos_|config_(settings|bootstrap|kubeconfig)|runtime_preflight)")
+  "^(actors_(main|chaos|debug|console|bench$)|why$|main_(upkeep|bundle)$|manifests$|chaos_|config_(settings|bootstrap|kubeconfig)|runtime_preflight)")
 
 # troupe_module(store_raft SOURCES a.cpp b.cpp USES config_base LINKS Threads::Threads)
 function(troupe_module name)

@@ -28,6 +28,14 @@ troupe_module(actors_main_join
        config_kubeconfig config_codec config_api
   LINKS nlohmann_json::nlohmann_json)
 
+troupe_module(main_upkeep
+  SOURCES upkeep/judges.cpp upkeep/machine.cpp upkeep/local.cpp upkeep/snapshot_plan.cpp upkeep/snapshots.cpp
+          upkeep/snapshot_list.cpp
+  USES config_api config_pki config_settings runtime_containerd runtime_preflight_survey store_mvcc
+  LINKS nlohmann_json::nlohmann_json)
+troupe_module(actors_main_upkeep SOURCES upkeep/peers.cpp upkeep/chores.cpp
+  USES main_upkeep manifests actors_checkup actors_storage api_auth)
+
 troupe_module(actors_main
   SOURCES master/master.cpp master/status.cpp master/kubelet_clients.cpp master/master_secrets.cpp master/observers.cpp master/https_get.cpp master/etcd_store.cpp master/members.cpp
           node/node_places.cpp
@@ -41,7 +49,7 @@ troupe_module(actors_main
           commands/top.cpp commands/debug.cpp commands/replay.cpp commands/console.cpp commands/own_access.cpp
           commands/member.cpp commands/snapshot.cpp commands/recover.cpp commands/kube_apiserver.cpp commands/preflight.cpp
           commands/bench.cpp commands/convert.cpp commands/settings.cpp commands/options.cpp
-  USES actors_checkup actors_trace why config_versions actors_main_up actors_main_master actors_main_join actors_bench actors_kernel_asio actors_storage_disk store_etcd store_seal_configuration actors_api_front
+  USES actors_main_upkeep actors_trace why config_versions actors_main_up actors_main_master actors_main_join actors_bench actors_kernel_asio actors_storage_disk store_etcd store_seal_configuration actors_api_front
        actors_kubelet actors_kubelet_server actors_console chaos_host actors_network actors_names actors_usage netd_balancer
        runtime_host runtime_containerd runtime_cri runtime_devices runtime_fake runtime_image runtime_preflight_survey actors_debug actors_chaos_gateway actors_kubelet_statics actors_kubelet_relief
   LINKS nlohmann_json::nlohmann_json CLI11::CLI11)
@@ -49,6 +57,11 @@ troupe_module(actors_main
 troupe_module(chaos_command SOURCES chaos/target.cpp chaos/wishes.cpp chaos/run.cpp chaos/by_hand.cpp
   USES actors_main chaos_remote chaos_run chaos_observers chaos_report chaos_record)
 
+troupe_module(main_bundle
+  SOURCES bundle/redactor.cpp bundle/contents.cpp bundle/machine.cpp bundle/cluster.cpp bundle/command.cpp
+  USES actors_main LINKS re2 z)
+
 add_executable(troupe program.cpp)
+target_link_libraries(troupe PRIVATE main_bundle)
 target_link_libraries(troupe PRIVATE actors_main chaos_command)
 set_target_properties(troupe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})

@@ -33,7 +33,8 @@ inline constexpr subcommand subcommands[] = {
   {"member add", member_add_command,
    "not from here: a master joins by itself, with `troupe master --join` and a token (`troupe "
    "token create --master`)"},
-  {"snapshot", nullptr, "the whole store in a file: save, restore"},
+  {"snapshot", nullptr, "the whole store in a file: save, list, restore"},
+  {"snapshot list", snapshot_list_command, "the snapshots that this machine's master has saved"},
   {"snapshot save", snapshot_save_command,
    "from any master of the running cluster, as of one moment; the file holds Secrets (encrypted "
    "only if the cluster encrypts them) and is readable by its owner"},
@@ -43,6 +44,8 @@ inline constexpr subcommand subcommands[] = {
    "watch that goes on from before gets 410)"},
   {"console", console_command, "print and open the address of the console, with a one-time code"},
   {"status", status_command, "masters, leader, nodes, actors"},
+  {"support-bundle", support_bundle_command,
+   "logs, status and trace in one archive, without secrets"},
   {"kill", kill_command,
    "kill an actor (PROCESS/PATH) or a process (power-off of it and all inside)"},
   {"chaos", nullptr, "break the cluster on purpose, and get a verdict"},

@@ -99,8 +99,7 @@ file_system kind_of(const struct statfs& found) {
   }
 }
 
-disk_facts survey_disk(const needs& wanted) {
-  auto dir = fs::path{wanted.data_dir};
+disk_facts survey_disk(fs::path dir, bool timed) {
   while (!is_there(dir) && dir.has_relative_path())
     dir = dir.parent_path();
   dir /= "."; // fails where a file is in the way
@@ -112,7 +111,7 @@ disk_facts survey_disk(const needs& wanted) {
           .free_bytes = found.f_bavail * found.f_frsize,
           .inodes = found.f_files,
           .free_inodes = found.f_ffree,
-          .sync = wanted.store ? time_sync(dir) : std::nullopt};
+          .sync = timed ? time_sync(dir) : std::nullopt};
 }
 
 void survey_cgroups(facts& into) {
@@ -160,30 +159,37 @@ int try_to_bind(const listener& at) {
 
 std::string survey_swaps() { return text_of("/proc/swaps"); }
 
-facts survey(const needs& wanted) {
+facts glance(const needs& wanted) {
   facts out;
   out.root = geteuid() == 0;
   if (wanted.containers) {
     std::error_code ignored;
-    if (wanted.runtime_socket.empty()) {
+    if (wanted.runtime_socket.empty())
       out.missing_programs = missing_programs(wanted);
-      out.containerd = output_of({"containerd", "--version"}).value_or("");
-    } else {
+    else
       out.runtime_socket = fs::is_socket(wanted.runtime_socket, ignored);
-    }
     out.swaps = survey_swaps();
     out.selinux = text_of("/sys/fs/selinux/enforce");
     survey_cgroups(out);
   }
+  out.now = std::chrono::system_clock::now();
+  timex state{}; // no mode: it only reads
+  out.clock_synchronized = adjtimex(&state) >= 0 && (state.status & STA_UNSYNC) == 0;
+  out.disk = survey_disk(wanted.data_dir, false);
+  return out;
+}
+
+facts survey(const needs& wanted) {
+  auto out = glance(wanted);
+  if (wanted.containers && wanted.runtime_socket.empty())
+    out.containerd = output_of({"containerd", "--version"}).value_or("");
   if (wanted.pod_network)
     survey_network(out);
   out.listeners = wanted.listeners;
   for (auto& one : out.listeners)
     one.error = try_to_bind(one);
-  out.now = std::chrono::system_clock::now();
-  timex state{}; // no mode: it only reads
-  out.clock_synchronized = adjtimex(&state) >= 0 && (state.status & STA_UNSYNC) == 0;
-  out.disk = survey_disk(wanted);
+  if (wanted.store)
+    out.disk = survey_disk(wanted.data_dir, true);
   return out;
 }
 

@@ -4,7 +4,7 @@
 #include "actors/main/commands/settings.hpp"
 #include "actors/main/join/enter.hpp"
 #include "actors/main/program.hpp"
-#include "runtime/containerd/config.hpp"
+#include "actors/main/upkeep/machine.hpp"
 #include "runtime/preflight/judge.hpp"
 #include "runtime/preflight/survey.hpp"
 
@@ -42,30 +42,6 @@ result<T> settings_at_start(const common_options& common, const given_settings& 
                             .sets = set.sets});
 }
 
-void add_needs(const settings::master& with, preflight::needs& to) {
-  to.store = with.etcd_servers.empty();
-  to.data_dir = std::filesystem::absolute(with.data_dir);
-  to.listeners.push_back({"securePort", with.bind_address, with.api_port});
-  to.listeners.push_back({"linkPort", with.bind_address, with.link_port});
-  if (with.console_port != 0)
-    to.listeners.push_back({"consolePort", with.bind_address, with.console_port});
-}
-
-void add_needs(const settings::node& with, preflight::needs& to) {
-  constexpr std::string_view scheme = "unix://";
-  to.containers = with.runtime != settings::runtime_kind::simulated;
-  to.pod_network = to.containers && with.network != settings::pod_network::none;
-  to.fail_swap_on = with.fail_swap_on;
-  to.data_dir = std::filesystem::absolute(with.data_dir);
-  to.listeners.push_back({"port", with.bind_address, with.port});
-  to.runtime_socket =
-    with.runtime_endpoint.substr(with.runtime_endpoint.starts_with(scheme) ? scheme.size() : 0);
-  if (to.runtime_socket.empty()) {
-    to.oci_runtime = with.oci_runtime;
-    to.cni_folders = containerd::options{}.cni_bin;
-  }
-}
-
 result<std::vector<preflight::finding>> preflight_findings(const common_options& common,
                                                            const preflight_options& o) {
   auto role = o.role;
@@ -79,12 +55,12 @@ result<std::vector<preflight::finding>> preflight_findings(const common_options&
   kubelet::thresholds least;
   if (role != "node") {
     OR_RETURN(auto with, settings_at_start<settings::master>(common, o.set));
-    add_needs(with, wanted);
+    upkeep::add_needs(with, wanted);
   }
   if (role != "master") {
     OR_RETURN(auto with, settings_at_start<settings::node>(common, o.set));
     OR_RETURN(least, kubelet::thresholds_of(with.eviction_hard));
-    add_needs(with, wanted);
+    upkeep::add_needs(with, wanted);
   }
   auto seen = preflight::survey(wanted);
   auto& disk = seen.disk;

@@ -5,17 +5,15 @@
 #include "actors/main/join/enter.hpp"
 #include "actors/main/master/master_parts.hpp"
 #include "actors/main/program.hpp"
+#include "actors/main/upkeep/new_file.hpp"
 #include "actors/storage/restore.hpp"
 #include "config/pki/files.hpp"
 #include "config/pki/key.hpp"
 #include "config/pki/ownership.hpp"
 #include "store/mvcc/backup.hpp"
 
-#include <cerrno>
-#include <fcntl.h>
 #include <filesystem>
 #include <iostream>
-#include <unistd.h>
 
 namespace troupe::program {
 namespace {
@@ -34,61 +32,10 @@ struct restore_options {
 
 constexpr duration silent_for = 30s; // a master that sends nothing is given up
 
-/// A file that gets its name when it is whole and durable; else it is gone again.
-class new_file {
-public:
-  explicit new_file(std::string name) : name_(std::move(name)) {}
-  new_file(const new_file&) = delete;
-  new_file& operator=(const new_file&) = delete;
-  ~new_file() {
-    if (fd_ >= 0)
-      close(fd_);
-    if (fd_ >= 0 && !kept_)
-      unlink(part().c_str());
-  }
-
-  result<void> open() {
-    fd_ = ::open(part().c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
-    return fd_ < 0 ? failed("create") : result<void>{};
-  }
-  result<void> append(std::string_view bytes) {
-    while (!bytes.empty()) {
-      auto n = ::write(fd_, bytes.data(), bytes.size());
-      if (n < 0 && errno != EINTR)
-        return failed("write");
-      bytes.remove_prefix(n < 0 ? 0 : static_cast<std::size_t>(n));
-    }
-    return {};
-  }
-  result<void> keep() {
-    if (fsync(fd_) != 0)
-      return failed("sync");
-    if (rename(part().c_str(), name_.c_str()) != 0)
-      return failed("rename");
-    kept_ = true;
-    auto above = fs::absolute(name_).parent_path();
-    int fd = ::open(above.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    bool synced = fd >= 0 && fsync(fd) == 0;
-    if (fd >= 0)
-      close(fd);
-    return synced ? result<void>{} : failed("sync the directory of");
-  }
-
-private:
-  std::string part() const { return name_ + ".part"; }
-  result<void> failed(const char* what) const {
-    return system_failure(std::string{what} + " " + part(), errno);
-  }
-
-  std::string name_;
-  int fd_ = -1;
-  bool kept_ = false;
-};
-
 /// What came is checked before it gets its name.
 result<void> save_from(cluster_client& cluster, const up::process_state& master,
                        const std::string& file) {
-  new_file to{file};
+  upkeep::new_file to{file, file + ".part"};
   CHECK_RETURN(to.open());
   store::backup_reader checks{[](const store::record_ptr&) { return result<void>{}; }};
   result<void> wrong;

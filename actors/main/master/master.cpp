@@ -8,6 +8,7 @@
 #include "actors/main/master/trace_export.hpp"
 #include "actors/main/process/pages.hpp"
 #include "actors/main/process/version.hpp"
+#include "actors/main/upkeep/peers.hpp"
 #include "actors/storage/open_disk.hpp"
 #include "config/pki/files.hpp"
 #include "runtime/host/memory.hpp"
@@ -130,6 +131,7 @@ result<int> master::run(bool schedules) {
   OR_RETURN(auto t, tree(schedules));
   add_debugger(t);
   add_chaos(t);
+  t.children.push_back(upkeep::profile_child(host_.process(), host_.links(), with_));
   offer_portals(host_.links(), wires_);
   host_.links().offer(renewal::portal_of(renewer_.handle()));
   host_.links().offer(portal_of(trace_.handle()));

@@ -3,6 +3,9 @@
 #include "actors/chaos/agent/host_body.hpp"
 #include "actors/main/master/master_process.hpp"
 #include "actors/main/process/version.hpp"
+#include "actors/main/upkeep/chores.hpp"
+#include "actors/main/upkeep/machine.hpp"
+#include "actors/main/upkeep/peers.hpp"
 #include "actors/usage/gatherer.hpp"
 #include "actors/usage/resources.hpp"
 #include "config/settings/settings.hpp"
@@ -124,7 +127,15 @@ void master::add_debugger(kernel::tree& to) {
 }
 
 void master::add_checkup(kernel::tree& to) {
+  upkeep::add_machine_checks(with_, checks_);
+  checks_.push_back(upkeep::peers_check(host_.process(), host_.links(), with_));
+  auto chores = upkeep::chores_of(with_, {.process = host_.process(),
+                                          .api = wires_.api.front(),
+                                          .replica = wires_.replica,
+                                          .ca_hash = secrets_.shared.ca.hash(),
+                                          .pause = checkup_.pauser()});
   to.children.push_back(checkup_.child({.all = std::move(checks_),
+                                        .chores = std::move(chores),
                                         .period = with_.checkup_period,
                                         .name = with_.name,
                                         .is_master = true,

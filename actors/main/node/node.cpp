@@ -22,6 +22,8 @@
 #include "actors/main/process/pages.hpp"
 #include "actors/main/up/files.hpp"
 #include "actors/main/up/hollow_names.hpp"
+#include "actors/main/upkeep/machine.hpp"
+#include "actors/main/upkeep/peers.hpp"
 #include "actors/names/names.hpp"
 #include "actors/names/start.hpp"
 #include "actors/network/drivers.hpp"
@@ -352,6 +354,8 @@ kernel::child node::chaos_child() {
 }
 
 kernel::child node::checkup_child() {
+  upkeep::add_machine_checks(with_, checks_);
+  checks_.push_back(upkeep::peers_check(host_.process(), host_.links(), with_));
   return checkup_.child({.all = std::move(checks_),
                          .period = with_.checkup_period,
                          .name = with_.name,

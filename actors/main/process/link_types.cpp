@@ -1,5 +1,6 @@
 #include "actors/main/process/link_types.hpp"
 
+#include "actors/checkup/profile.hpp"
 #include "actors/client/types.hpp"
 #include "actors/controllers/node_health/watcher.hpp"
 #include "actors/debug/agent.hpp"
@@ -19,6 +20,8 @@ kernel::message_types link_types() {
   register_masters_types(out);
   renewal::register_renewal_types(out);
   register_trace_types(out);
+  out.add<checkup::get_profile>("checkup.get_profile");
+  out.add<checkup::profile>("checkup.profile");
   return out;
 }
 
