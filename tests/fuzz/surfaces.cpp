@@ -5,7 +5,7 @@
 namespace troupe::fuzz {
 
 std::span<const surface> surfaces() {
-  static constexpr std::array<surface, 21> all{{{"json", run_json},
+  static constexpr std::array<surface, 22> all{{{"json", run_json},
                                                 {"yaml", run_yaml},
                                                 {"protobuf", run_protobuf},
                                                 {"patches", run_patches},
@@ -25,6 +25,7 @@ std::span<const surface> surfaces() {
                                                 {"frames", run_frames},
                                                 {"debugger", run_debugger},
                                                 {"variables", run_variables},
+                                                {"manifests", run_manifests},
                                                 {"trace", run_trace}}};
   return all;
 }

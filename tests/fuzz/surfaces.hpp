@@ -46,6 +46,7 @@ void run_reviews(std::string_view bytes);
 void run_tokens(std::string_view bytes);
 void run_frames(std::string_view bytes);
 void run_debugger(std::string_view bytes);
+void run_manifests(std::string_view bytes);
 void run_variables(std::string_view bytes);
 void run_trace(std::string_view bytes);
 
