@@ -105,10 +105,12 @@ std::optional<finding> cron_never(const facts& f, const json& o) {
   auto times = times_of(o);
   if (times && times->next(f.now))
     return std::nullopt;
-  return finding{.says =
-                   "never runs: " + (times ? "no such day ever comes" : times.error().message),
-                 .evidence = {schedule_line(o)},
-                 .change = {"correct spec.schedule or spec.timeZone"}};
+  finding out{.says = "never runs: " + (times ? "no such day ever comes" : times.error().message),
+              .evidence = {schedule_line(o)},
+              .change = {"correct spec.schedule or spec.timeZone"}};
+  if (auto zone = text(o, {"spec", "timeZone"}); !zone.empty() && !batch::check_zone(zone))
+    out.change.emplace_back("install tzdata on every master, and on Debian 13 tzdata-legacy");
+  return out;
 }
 
 std::optional<finding> cron_overdue(const facts& f, const json& o) {

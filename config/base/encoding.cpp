@@ -1,9 +1,10 @@
 #include "config/base/encoding.hpp"
 
+#include <boost/locale/utf.hpp>
+
 #include <algorithm>
 #include <array>
-#include <cerrno>
-#include <iconv.h>
+#include <iterator>
 
 namespace troupe {
 namespace {
@@ -44,21 +45,49 @@ struct converted {
   std::size_t read = 0;
 };
 
-converted convert(text bytes, const char* from) {
-  converted done;
-  auto* with = iconv_open("UTF-8", from);
-  std::array<char, 4096> buffer{};
-  auto* in = const_cast<char*>(bytes.data()); // which it does not change
-  auto left = bytes.size();
-  for (auto more = true; more && left > 0;) {
-    auto* out = buffer.data();
-    auto room = buffer.size();
-    more = iconv(with, &in, &left, &out, &room) != static_cast<std::size_t>(-1) || errno == E2BIG;
-    done.out.append(buffer.data(), buffer.size() - room);
+// Not by iconv, whose converters are modules of the system's own C library: the archive has none.
+namespace utf = boost::locale::utf;
+
+void append_utf8(std::string& to, utf::code_point c) {
+  utf::utf_traits<char>::encode(c, std::back_inserter(to));
+}
+
+template <class Unit> converted convert_units(text bytes, bool big_end_first) {
+  std::basic_string<Unit> units;
+  for (; bytes.size() >= sizeof(Unit); bytes.remove_prefix(sizeof(Unit))) {
+    std::uint32_t unit = 0;
+    for (std::size_t i = 0; i < sizeof(Unit); ++i)
+      unit =
+        unit << 8U | static_cast<unsigned char>(bytes[big_end_first ? i : sizeof(Unit) - 1 - i]);
+    units.push_back(static_cast<Unit>(unit));
   }
-  iconv_close(with);
-  done.read = bytes.size() - left;
+  converted done;
+  for (auto at = units.begin(); at != units.end();) {
+    auto c = utf::utf_traits<Unit>::decode(at, units.end());
+    if (!utf::is_valid_codepoint(c))
+      break;
+    append_utf8(done.out, c);
+    done.read = (at - units.begin()) * sizeof(Unit);
+  }
   return done;
+}
+
+converted convert(text bytes, text from) {
+  if (from.starts_with("UTF-32"))
+    return convert_units<char32_t>(bytes, from.ends_with("BE"));
+  if (from.starts_with("UTF-16"))
+    return convert_units<char16_t>(bytes, from.ends_with("BE"));
+  return convert_units<char>(bytes, false);
+}
+
+/// It differs from Unicode only in the bytes 0x80 to 0x9f.
+std::string from_windows_1252(text bytes) {
+  constexpr std::u16string_view own = u"€\ufffd‚ƒ„…†‡ˆ‰Š‹Œ\ufffdŽ\ufffd\ufffd‘’“”•–—˜™š›œ\ufffdžŸ";
+  static_assert(own.size() == 32);
+  std::string out;
+  for (unsigned char byte : bytes)
+    append_utf8(out, byte >= 0x80 && byte < 0xa0 ? own[byte - 0x80] : byte);
+  return out;
 }
 
 /// The word around a byte, as the most widespread of the old encodings has it.
@@ -68,7 +97,7 @@ std::string word_at(text bytes, std::size_t at) {
   auto before = bytes.substr(0, at).find_last_of(ends);
   auto start = before == bytes.npos ? 0 : before + 1;
   auto word = bytes.substr(start, bytes.find_first_of(ends, at) - start);
-  return convert(word.substr(0, longest), "WINDOWS-1252").out;
+  return from_windows_1252(word.substr(0, longest));
 }
 
 } // namespace

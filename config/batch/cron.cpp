@@ -1,11 +1,11 @@
 #include "config/batch/cron.hpp"
 
 #include "config/batch/words.hpp"
+#include "config/batch/zones.hpp"
 
 #include <absl/time/time.h>
 #include <algorithm>
 #include <cctype>
-#include <filesystem>
 #include <map>
 
 namespace troupe::batch {
@@ -100,27 +100,12 @@ result<std::string_view> fields_of_descriptor(std::string_view text) {
   return found->second;
 }
 
-/// Abseil also takes paths, and remembers every name that it was asked for: it gets only names of
-/// the database's files.
-bool is_zone_file(const std::string& name) {
-  auto plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 || c == '_' || c == '-' || c == '+';
-  };
-  for (auto part : pieces(name, "/"))
-    if (part.empty() || !std::all_of(part.begin(), part.end(), plain))
-      return false;
-  std::error_code ignored;
-  return name != "localtime"
-         && std::filesystem::is_regular_file("/usr/share/zoneinfo/" + name, ignored);
-}
-
 } // namespace
 
 result<void> check_zone(const std::string& name) {
-  absl::TimeZone zone;
-  if (name == "UTC" || (is_zone_file(name) && absl::LoadTimeZone(name, &zone)))
-    return {};
-  return malformed("unknown time zone " + name);
+  if (auto zone = load_zone(name); !zone)
+    return zone.error();
+  return {};
 }
 
 result<schedule> schedule::parse(std::string_view text, const std::string& zone) {
@@ -161,8 +146,10 @@ std::optional<instant> schedule::next(instant after) const {
   after = std::max(after, instant{});
   if (every_ > 0s)
     return std::chrono::floor<std::chrono::seconds>(after) + every_;
-  absl::TimeZone zone;
-  absl::LoadTimeZone(zone_, &zone);
+  auto loaded = load_zone(zone_);
+  if (!loaded) // its file was removed since parse
+    return std::nullopt;
+  const auto zone = *loaded;
   // No stride passes a match when the clocks change within it: they change on quarter hours, by two
   // hours at most.
   for (instant t = std::chrono::floor<std::chrono::minutes>(after) + 1min;

@@ -1,5 +1,6 @@
 #include "runtime/host/machine.hpp"
 
+#include "config/base/architecture.hpp"
 #include "runtime/host/cgroup.hpp"
 #include "runtime/host/files.hpp"
 #include "runtime/host/resolv.hpp"
@@ -148,8 +149,7 @@ public:
     uname(&name);
     out.hostname = name.nodename;
     out.kernel = name.release;
-    auto machine = std::string(name.machine);
-    out.architecture = machine == "x86_64" ? "amd64" : machine == "aarch64" ? "arm64" : machine;
+    out.architecture = architecture;
     cpu_set_t cpus;
     CPU_ZERO(&cpus);
     if (sched_getaffinity(0, sizeof cpus, &cpus) == 0)

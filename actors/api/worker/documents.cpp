@@ -1,6 +1,7 @@
 #include "actors/api/worker/documents.hpp"
 
 #include "actors/api/discovery/openapi.hpp"
+#include "config/base/architecture.hpp"
 #include "config/pki/key.hpp"
 
 #include <algorithm>
@@ -9,7 +10,6 @@ namespace troupe::api_worker {
 namespace {
 
 constexpr std::string_view json_type = "application/json";
-constexpr std::string_view platform = "linux/amd64";
 
 std::string_view path_of(std::string_view target) { return target.substr(0, target.find('?')); }
 
@@ -182,7 +182,10 @@ api::response documents::get(const api::request& r, const schema::catalog_ptr& k
     return served(what, "/", json_type, [&] { return discovery::paths(*kinds); });
   if (path == "/version")
     return served(what, "/version", json_type,
-                  [&] { return discovery::version_document(version_, platform); });
+                  [&] {
+                    return discovery::version_document(version_,
+                                                       "linux/" + std::string{architecture});
+                  });
   if (path.starts_with("/openapi/"))
     return openapi(what, query);
   if (path == "/api" || path == "/apis" || path.starts_with("/api/") || path.starts_with("/apis/"))

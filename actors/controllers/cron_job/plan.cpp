@@ -30,8 +30,7 @@ public:
     if (cron_.meta.deleted)
       return by_.done();
     if (!cron_.zone_known)
-      by_.warn("UnknownTimeZone",
-               "invalid timeZone: \"" + cron_.zone + "\": " + cron_.times.error().message);
+      wait_for_zone();
     else if (!cron_.times)
       by_.warn("UnparseableSchedule",
                "unparseable schedule: \"" + cron_.line + "\" : " + cron_.times.error().message);
@@ -43,6 +42,15 @@ public:
   }
 
 private:
+  /// It was known when the CronJob was stored, so this master lacks it. The Event stays fresh.
+  void wait_for_zone() {
+    by_.warn("UnknownTimeZone", "invalid timeZone: \"" + cron_.zone
+                                  + "\": " + cron_.times.error().message
+                                  + "; no Job is made until every master has it: install tzdata, "
+                                    "and on Debian 13 tzdata-legacy");
+    by_.wake_after(1min);
+  }
+
   /// The status follows from the Jobs, so a crash after a creation loses nothing. A Job made by
   /// hand (`kubectl create job --from`) has no time, and is not among the active.
   void report() {

@@ -4,6 +4,7 @@
 #include "actors/main/join/ask.hpp"
 #include "config/pki/files.hpp"
 
+#include <array>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -11,7 +12,10 @@
 namespace troupe::program {
 namespace {
 
-constexpr auto system_bundle = "/etc/ssl/certs/ca-certificates.crt";
+// Of Debian, Arch and Alpine; of Fedora and Red Hat; of SUSE.
+constexpr std::array system_bundles{"/etc/ssl/certs/ca-certificates.crt",
+                                    "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
+                                    "/etc/ssl/ca-bundle.pem"};
 constexpr std::size_t most_bytes = 1U << 20;
 constexpr duration within = 10s;
 constexpr std::uint16_t https_port = 443;
@@ -78,7 +82,12 @@ private:
 } // namespace
 
 result<std::string> read_ca_bundle(const std::string& file) {
-  return pki::read_file(file.empty() ? system_bundle : file);
+  if (!file.empty())
+    return pki::read_file(file);
+  for (const char* path : system_bundles)
+    if (auto bundle = pki::read_file(path))
+      return bundle;
+  return pki::read_file(system_bundles.front());
 }
 
 result<api_worker::https_get> make_https_get(const std::string& ca_file) {

@@ -1,5 +1,5 @@
 // Timestamps, of the years 1 to 9999, and durations, of 292 years either way.
-#include "config/batch/cron.hpp"
+#include "config/batch/zones.hpp"
 #include "config/cel/library/shared.hpp"
 
 #include <absl/time/time.h>
@@ -50,9 +50,12 @@ std::optional<absl::CivilSecond> on_clocks_of(const std::string& zone, absl::Tim
   auto found = absl::UTCTimeZone();
   if (int hours = 0, minutes = 0; re2::RE2::FullMatch(zone, offset, &hours, &minutes))
     t += absl::Minutes(60 * hours + minutes) * (zone[0] == '-' ? -1 : 1);
-  else if (!zone.empty() && zone != "Local"
-           && !(batch::check_zone(zone) && absl::LoadTimeZone(zone, &found)))
-    return std::nullopt;
+  else if (!zone.empty() && zone != "Local") {
+    auto named = batch::load_zone(zone);
+    if (!named)
+      return std::nullopt;
+    found = *named;
+  }
   return absl::ToCivilSecond(t, found);
 }
 

@@ -201,3 +201,8 @@
   objects: [{kind: CronJob, name: c, spec: {schedule: "@daily", timeZone: Asia/Tokyo}}]
   situation: cron-waits
   says: ["runs next at 2026-01-01T15:00:00Z"]
+- rule: a CronJob whose zone this master lacks
+  why: cj/c
+  objects: [{kind: CronJob, name: c, spec: {schedule: "@daily", timeZone: Mars/Olympus}}]
+  situation: cron-never
+  says: [unknown time zone Mars/Olympus, tzdata-legacy]

@@ -42,3 +42,7 @@
   of: cron
   spec: {schedule: "0 0 30 2 *"}
   steps: count job 0; event InvalidSchedule
+- rule: a zone that this master lacks is told of
+  of: cron
+  spec: {timeZone: Mars/Olympus}
+  steps: wait 61; count job 0; event UnknownTimeZone
