@@ -17,4 +17,4 @@ install(FILES packaging/troupe.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-co
 install(FILES packaging/master.env packaging/node.env DESTINATION ${CMAKE_INSTALL_FULL_SYSCONFDIR}/troupe
   PERMISSIONS OWNER_READ OWNER_WRITE) # they hold join tokens
 install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} FILES_MATCHING PATTERN "*.md"
-  PATTERN "adr" EXCLUDE)
+  PATTERN "adr" EXCLUDE PATTERN "pictures" EXCLUDE)

@@ -67,7 +67,7 @@ def test_an_upgrade_from_the_released_package_restarts_the_services_and_no_pod(m
     install(machine, packages.released_package())
     process = run_cluster_with_pod(machine)
     before = pids(machine)
-    machine.run("dpkg", "--force-confold", "--install", machine.upload(packages.package()))
+    install(machine, packages.package())  # which asks nothing about the edited settings
     pod_goes_on(machine, process)
     for unit, old, new in zip(UNITS, before, pids(machine)):
         assert new not in (0, old)
