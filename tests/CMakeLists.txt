@@ -1,3 +1,4 @@
+add_compile_options(${troupe_as_precompiled})
 add_library(tests_main STATIC support/main.cpp)
 target_include_directories(tests_main PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR}/generated)
 target_compile_definitions(tests_main PUBLIC DOCTEST_CONFIG_SUPER_FAST_ASSERTS) # to compile, too
