@@ -18,6 +18,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   add_compile_options(-Wno-stringop-overflow -Wno-restrict -Wno-array-bounds
                       -Wno-maybe-uninitialized -Wno-dangling-pointer
                       -Wno-missing-field-initializers -fpch-preprocess)
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+    # g++ 14 also these: of every reference that a function returns when given a temporary, and of std::vector.
+    add_compile_options(-Wno-dangling-reference -Wno-free-nonheap-object)
+  endif()
   # g++ spends a tenth of its time collecting garbage that the machine has room for. It now waits
   # until it holds an eighth of a core's share of the memory.
   cmake_host_system_information(RESULT machine QUERY TOTAL_PHYSICAL_MEMORY NUMBER_OF_LOGICAL_CORES)
