@@ -38,7 +38,7 @@ troupe_module(actors_main_upkeep SOURCES upkeep/peers.cpp upkeep/chores.cpp
 
 troupe_module(actors_main
   SOURCES master/master.cpp master/status.cpp master/kubelet_clients.cpp master/master_secrets.cpp master/observers.cpp master/https_get.cpp master/etcd_store.cpp master/members.cpp
-          node/node_places.cpp
+          node/node_places.cpp node/node_images.cpp node/node_cordon.cpp
           master/backups.cpp node/node.cpp node/node_masters.cpp process/pages.cpp process/trace_page.cpp process/trace_search.cpp process/trace_reader.cpp process/trace_of_all.cpp process/host_process.cpp process/enter.cpp
           master/master_edge.cpp master/master_pages.cpp master/master_tls.cpp
           master/why_page.cpp process/slow_page.cpp process/output.cpp
@@ -61,7 +61,9 @@ troupe_module(main_bundle
   SOURCES bundle/redactor.cpp bundle/contents.cpp bundle/machine.cpp bundle/cluster.cpp bundle/command.cpp
   USES actors_main LINKS re2 z)
 
+add_subdirectory(install)
+
 add_executable(troupe program.cpp)
-target_link_libraries(troupe PRIVATE main_bundle)
+target_link_libraries(troupe PRIVATE main_bundle actors_main_install)
 target_link_libraries(troupe PRIVATE actors_main chaos_command)
 set_target_properties(troupe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})

@@ -1,5 +1,6 @@
 // `troupe`: reads the command line and calls the command.
 #include "actors/main/commands/kube_apiserver.hpp"
+#include "actors/main/install/parts.hpp"
 #include "actors/main/process/output.hpp"
 #include "actors/main/subcommands.hpp"
 #include "runtime/host/memory.hpp"
@@ -7,6 +8,7 @@
 #include <CLI/CLI.hpp>
 #include <absl/synchronization/mutex.h>
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <filesystem>
 #include <iostream>
@@ -22,6 +24,27 @@ std::string default_data_dir() {
 }
 
 namespace {
+
+/// Commands that make something in the data directory, or choose it themselves. All others work on
+/// a cluster that is there, and look for it.
+constexpr std::array<std::string_view, 9> own_directory{
+  "up", "down", "master", "node", "preflight", "bench", "reset", "snapshot restore", "convert"};
+
+/// `run` on this machine's installed master or node, where ~/.troupe holds no cluster.
+command on_nearest(command run) {
+  return [run = std::move(run)](common_options common) -> result<int> {
+    if (common.named)
+      return run(common);
+    common.data_dir = install::nearest_data_dir(common.data_dir);
+    auto done = run(common);
+    const auto hint = install::hint_for(common.data_dir);
+    if (done || hint.empty()
+        || done.error().message.find(common.data_dir + "/") == std::string::npos
+        || done.error().reason != reason::not_found)
+      return done;
+    return failure{.reason = reason::not_found, .message = done.error().message + "; " + hint};
+  };
+}
 
 /// Adds every row of the table; `chosen` becomes the command whose name is given.
 void add_subcommands(CLI::App& app, command& chosen) {
@@ -41,7 +64,9 @@ void add_subcommands(CLI::App& app, command& chosen) {
       continue;
     }
     options line{*sub};
-    sub->callback([&chosen, run = row.read(line)] { chosen = run; });
+    const bool looks = std::ranges::count(own_directory, name) == 0;
+    sub->callback(
+      [&chosen, looks, run = row.read(line)] { chosen = looks ? on_nearest(run) : run; });
   }
 }
 
@@ -75,7 +100,9 @@ int run(int argc, char** argv) {
   command chosen;
   app.require_subcommand(1);
   app.fallthrough();
-  app.add_option("--data-dir", common.data_dir, "directory of the cluster (default ~/.troupe)");
+  const auto* data_dir = app.add_option(
+    "--data-dir", common.data_dir,
+    "directory of the cluster (default ~/.troupe, else this machine's master or node)");
   add_subcommands(app, chosen);
   try {
     app.parse(argc, argv);
@@ -87,6 +114,7 @@ int run(int argc, char** argv) {
     return code == 0 ? 0 : 2;
   }
   hide_token(argc, argv);
+  common.named = data_dir->count() > 0;
   common.data_dir = std::filesystem::absolute(common.data_dir).lexically_normal();
   return exit_code_of(chosen(common));
 }

@@ -20,6 +20,7 @@ command up_command(options&), down_command(options&), image_command(options&), m
   chaos_status_command(options&), chaos_strike_command(options&), chaos_cut_command(options&),
   chaos_freeze_command(options&), chaos_heal_command(options&),
   init_command(options&), join_command(options&), reset_command(options&), run_command(options&),
+  start_command(options&), stop_command(options&), restart_command(options&),
   kubeconfig_command(options&), certificates_list_command(options&), certificates_renew_command(options&),
   snapshot_list_command(options&), support_bundle_command(options&);
 // clang-format on

@@ -12,9 +12,16 @@ struct subcommand {
 };
 
 inline constexpr subcommand subcommands[] = {
+  {"init", init_command, "make this machine a cluster: master and node, now and at every boot"},
+  {"join", join_command, "make this machine a node of a cluster, with --master also a master"},
+  {"reset", reset_command, "leave the cluster, and remove all that Troupe made on this machine"},
+  {"start", start_command, "start this machine's master and node"},
+  {"stop", stop_command, "stop this machine's master and node; pods go on"},
+  {"restart", restart_command, "start them again with this program and their saved settings"},
+  {"run", run_command, "keep them running, in the foreground: for machines without systemd"},
   {"up", up_command, "start a cluster on this machine; prints the kubeconfig's path"},
   {"down", down_command, "end the cluster; its data stays"},
-  {"image", image_command, "put image archives (docker or OCI) on every node"},
+  {"image", image_command, "put image archives (docker or OCI) on this node, or on every node of `up`"},
   {"preflight", preflight_command, "check this machine before a master or node starts on it"},
   {"master", master_command, "run a master: founds a cluster, joins one, or goes on"},
   {"node", node_command, "run a node: joins a cluster, or goes on"},

@@ -111,7 +111,10 @@ bool keep(pointer self, const result<client::called>& r) {
 
 void create_node(pointer self) {
   auto& s = self->state;
-  auto body = new_node(s.with.node, s.reading.machine).dump();
+  auto node = new_node(s.with.node, s.reading.machine);
+  if (s.with.boards->cordoned.get())
+    node["spec"]["unschedulable"] = true;
+  auto body = node.dump();
   self
     ->ask(s.with.api, client::call{create_request(s.user, {"", "nodes", {}, {}}, std::move(body))},
           client::call_deadline)

@@ -59,6 +59,7 @@ struct node_boards {
   board<amounts> allocatable; // huge pages may be set aside at any time
   board<pressure> pressed;
   board<bool> shuts_down;
+  board<bool> cordoned; // the Node, when it was last seen
   board<device_counts> devices;
   board<std::optional<machine_verdict>> checked; // nothing: nobody checks this node
   /// The uids of the pods that may be using devices; nothing: they are not all known yet.

@@ -28,6 +28,7 @@ namespace troupe::program {
 /// What every command takes.
 struct common_options {
   std::string data_dir; // absolute
+  bool named = false;   // by --data-dir
 };
 
 /// What a command does once the command line has been read. Prints, and answers with the exit code.

@@ -1,5 +1,7 @@
 // `troupe preflight`: turns the settings that a master or node would start with into needs, and
 // prints what runtime/preflight finds.
+#include "actors/main/commands/preflight.hpp"
+
 #include "actors/kubelet/node/limits.hpp"
 #include "actors/main/commands/settings.hpp"
 #include "actors/main/join/enter.hpp"
@@ -42,23 +44,34 @@ result<T> settings_at_start(const common_options& common, const given_settings& 
                             .sets = set.sets});
 }
 
-result<std::vector<preflight::finding>> preflight_findings(const common_options& common,
-                                                           const preflight_options& o) {
-  auto role = o.role;
+void print_findings_as_json(const std::vector<preflight::finding>& all) {
+  nlohmann::json out;
+  for (const auto& one : all)
+    out["findings"].push_back({{"check", one.check},
+                               {"verdict", name_of(one.is)},
+                               {"found", one.found},
+                               {"mend", one.mend}});
+  std::cout << out.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << '\n';
+}
+
+} // namespace
+
+result<std::vector<preflight::finding>>
+preflight_findings(const common_options& common, std::string role, const given_settings& set) {
   if (role.empty() && data_dir_has(common, "config.yaml"))
     role = data_dir_has(common, "pki/ca.key") ? "master" : "node";
-  if (role.empty() && !(o.set.config.empty() && o.set.sets.empty()))
+  if (role.empty() && !(set.config.empty() && set.sets.empty()))
     return failure{.reason = reason::bad_request,
                    .message = "read the settings: masters and nodes have different ones; say "
                               "`troupe preflight master` or `troupe preflight node`"};
   preflight::needs wanted;
   kubelet::thresholds least;
   if (role != "node") {
-    OR_RETURN(auto with, settings_at_start<settings::master>(common, o.set));
+    OR_RETURN(auto with, settings_at_start<settings::master>(common, set));
     upkeep::add_needs(with, wanted);
   }
   if (role != "master") {
-    OR_RETURN(auto with, settings_at_start<settings::node>(common, o.set));
+    OR_RETURN(auto with, settings_at_start<settings::node>(common, set));
     OR_RETURN(least, kubelet::thresholds_of(with.eviction_hard));
     upkeep::add_needs(with, wanted);
   }
@@ -81,18 +94,6 @@ void print_findings(const std::vector<preflight::finding>& all) {
   }
 }
 
-void print_findings_as_json(const std::vector<preflight::finding>& all) {
-  nlohmann::json out;
-  for (const auto& one : all)
-    out["findings"].push_back({{"check", one.check},
-                               {"verdict", name_of(one.is)},
-                               {"found", one.found},
-                               {"mend", one.mend}});
-  std::cout << out.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << '\n';
-}
-
-} // namespace
-
 command preflight_command(options& line) {
   auto o = std::make_shared<preflight_options>();
   line.add("role", o->role, "default: what --data-dir is of, else both").one_of({"master", "node"});
@@ -100,7 +101,7 @@ command preflight_command(options& line) {
   line.add("--config", o->set.config, "settings file (YAML) of the master or node");
   line.add("--set", o->set.sets, "a setting of it: KEY=VALUE");
   return [o](const common_options& common) -> result<int> {
-    OR_RETURN(auto all, preflight_findings(common, *o));
+    OR_RETURN(auto all, preflight_findings(common, o->role, o->set));
     if (o->output == "json")
       print_findings_as_json(all);
     else

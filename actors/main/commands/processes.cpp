@@ -1,13 +1,13 @@
 // The commands that become a long-running process.
 #include "actors/main/certificates/remember.hpp"
 #include "actors/main/commands/settings.hpp"
+#include "actors/main/commands/token.hpp"
 #include "actors/main/join/enter.hpp"
 #include "actors/main/master/master.hpp"
 #include "actors/main/node/node.hpp"
 #include "actors/main/process/enter.hpp"
 #include "actors/main/process/version.hpp"
 #include "actors/main/program.hpp"
-#include "config/base/encoding.hpp"
 #include "config/pki/files.hpp"
 #include "config/settings/settings.hpp"
 #include "netd/balancer/balancer.hpp"
@@ -67,18 +67,6 @@ join::enter_options enter_options_of(const common_options& common, const member_
           .address = o.join,
           .token = o.token,
           .ca_hash = o.ca_hash};
-}
-
-/// Of a machine that has not joined yet: the token of --token, else of --token-file.
-result<std::string> given_token(const member_options& o) {
-  if (!o.token.empty() || o.token_file.empty())
-    return o.token;
-  OR_RETURN(auto bytes, pki::read_secret_file(o.token_file));
-  return read_text(o.token_file, bytes, [](std::string text) -> result<std::string> {
-    std::erase_if(text, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
-    CHECK_RETURN(join::parse_token(text));
-    return text;
-  });
 }
 
 /// Of a node that has not joined yet: what the command line leaves out may be in the settings.
@@ -163,7 +151,7 @@ result<int> start_master(const common_options& common, const member_options& o) 
   if (o.join.empty())
     return not_a_member(common, "found a cluster with --new-cluster, or join one with --join "
                                 "ADDRESS --token-file FILE --ca-hash H");
-  OR_RETURN(enters.token, given_token(o));
+  OR_RETURN(enters.token, given_token(o.token, o.token_file));
   if (enters.token.empty())
     enters.token = settings::environment()[token_variable];
   OR_RETURN(auto with, join::join_as_master(enters));
@@ -184,7 +172,7 @@ result<int> start_node(const common_options& common, const member_options& o) {
       CHECK_RETURN(join::check_entered(common.data_dir, with));
     return ended;
   }
-  OR_RETURN(enters.token, given_token(o));
+  OR_RETURN(enters.token, given_token(o.token, o.token_file));
   OR_RETURN(enters, with_settings(std::move(enters)));
   if (enters.address.empty())
     return not_a_member(common, "join a cluster with --join ADDRESS --token-file FILE "

@@ -1,9 +1,10 @@
 // token create: a Secret in kube-system with which a machine may join.
-#include "actors/main/join/token.hpp"
+#include "actors/main/commands/token.hpp"
 
 #include "actors/api/http/client.hpp"
 #include "actors/main/program.hpp"
-#include "config/kubeconfig/kubeconfig.hpp"
+#include "config/base/encoding.hpp"
+#include "config/pki/files.hpp"
 #include "config/settings/values.hpp"
 
 #include <nlohmann/json.hpp>
@@ -17,6 +18,7 @@ struct token_options {
   bool master = false;
   std::string ttl = "24h"; // "0": for ever
   std::string name;        // of the one master that may join; empty: any
+  bool join = false;
   bool join_command = false;
   bool join_env = false;
 };
@@ -83,6 +85,11 @@ result<int> create_token(const common_options& common, const token_options& o) {
     std::cerr << "troupe: this token never expires, and whoever has it can get the CA's key; "
                  "revoke it with `kubectl -n kube-system delete secret "
               << t.secret_name() << "`" << std::endl;
+  if (o.join) {
+    OR_RETURN(auto line, join_line(*as, t, role));
+    std::cout << line << (o.name.empty() ? "" : " --set name=" + o.name) << std::endl;
+    return 0;
+  }
   if (!o.join_command && !o.join_env) {
     std::cout << t.text() << std::endl;
     return 0;
@@ -101,11 +108,30 @@ result<int> create_token(const common_options& common, const token_options& o) {
 
 } // namespace
 
+result<std::string> join_line(const kubeconfig::access& cluster, const join::token& with,
+                              join::role as) {
+  OR_RETURN(auto ca, pki::certificate::from_pem(cluster.ca_pem));
+  return "troupe join " + address_of(cluster) + " --token " + with.text() + " --ca-hash "
+         + ca.public_key().public_hash() + (as == join::role::master ? " --master" : "");
+}
+
+result<std::string> given_token(const std::string& token, const std::string& file) {
+  if (!token.empty() || file.empty())
+    return token;
+  OR_RETURN(auto bytes, pki::read_secret_file(file));
+  return read_text(file, bytes, [](std::string text) -> result<std::string> {
+    std::erase_if(text, [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; });
+    CHECK_RETURN(join::parse_token(text));
+    return text;
+  });
+}
+
 command token_create_command(options& line) {
   auto o = std::make_shared<token_options>();
   line.add("--master", o->master, "a master may: it is handed the CA's key");
   line.add("--ttl", o->ttl, "how long it is good, as 30m or 24h; 0: for ever (24h)");
-  line.add("--print-join-command", o->join_command, "the whole command, with the CA's hash");
+  line.add("--print-join", o->join, "the whole `troupe join` line, with the CA's hash");
+  line.add("--print-join-command", o->join_command, "the same for `troupe master` or `node`");
   line.add("--print-join-env", o->join_env,
            "the same as lines for /etc/troupe/*.env, which keep the token off the command line");
   line.add("--name", o->name, "only the master of this name may join with it").needs("--master");

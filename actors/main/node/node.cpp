@@ -15,6 +15,7 @@
 #include "actors/kubelet/server/server.hpp"
 #include "actors/main/master/renewal/keeper.hpp"
 #include "actors/main/node/hollow.hpp"
+#include "actors/main/node/node_cordon.hpp"
 #include "actors/main/node/node_kubelet.hpp"
 #include "actors/main/node/node_masters.hpp"
 #include "actors/main/node/node_places.hpp"
@@ -288,6 +289,8 @@ result<kernel::tree> node::kubelet_tree() {
     {.name = "meter",
      .spawn = [reads](const kernel::place& at) { return usage::spawn_meter(at, reads); },
      .slot = meter_.slot()});
+  parts.tree.children.push_back(
+    cordon_keeper({with_.name, with_.data_dir, nodes_.handle(), parts.boards, files_}));
   kubelet::gate_settings admits{.node = with_.name, .api = api_.handle()};
   parts.tree.children.push_back(
     {.name = "gate",

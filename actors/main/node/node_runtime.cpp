@@ -1,5 +1,6 @@
 #include "actors/main/node/node_runtime.hpp"
 
+#include "actors/main/node/node_images.hpp"
 #include "actors/network/drivers.hpp"
 #include "runtime/cri/driver.hpp"
 #include "runtime/fake/driver.hpp"
@@ -68,11 +69,16 @@ result<void> start_runtime(const settings::node& with, container_runtime& to) {
                                 .deadlines = {.request = with.runtime_timeout},
                                 .oom_kills_container = unified && !with.single_process_oom_kill});
   if (to.own) {
-    to.preparing = std::jthread{bring_pause_image, std::ref(*to.own), std::ref(*to.driver)};
+    to.preparing = std::jthread{[&to, with](const std::stop_token& stop) {
+      bring_pause_image(stop, *to.own, *to.driver);
+      import_directory(with, stop);
+    }};
   } else {
     OR_RETURN(to.is, cri::identify(socket, runtime_start));
     if (!with.cgroup_driver.empty())
       to.is.systemd_cgroups = with.cgroup_driver == "systemd";
+    to.preparing =
+      std::jthread{[with](const std::stop_token& stop) { import_directory(with, stop); }};
   }
   return {};
 }

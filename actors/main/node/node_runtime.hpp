@@ -16,7 +16,7 @@ struct container_runtime {
   std::unique_ptr<containerd::server> own; // null: not ours
   std::shared_ptr<runtime::driver> driver; // null: simulated
   cri::identity is{.name = "containerd"};
-  std::jthread preparing; // imports the pause image meanwhile; ends before the others
+  std::jthread preparing; // imports images meanwhile; ends before the others
 };
 
 /// Waits half a minute for somebody else's.
