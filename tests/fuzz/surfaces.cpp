@@ -5,7 +5,7 @@
 namespace troupe::fuzz {
 
 std::span<const surface> surfaces() {
-  static constexpr std::array<surface, 22> all{{{"json", run_json},
+  static constexpr std::array<surface, 23> all{{{"json", run_json},
                                                 {"yaml", run_yaml},
                                                 {"protobuf", run_protobuf},
                                                 {"patches", run_patches},
@@ -22,6 +22,7 @@ std::span<const surface> surfaces() {
                                                 {"dns", run_dns},
                                                 {"reviews", run_reviews},
                                                 {"tokens", run_tokens},
+                                                {"machine_settings", run_machine_settings},
                                                 {"frames", run_frames},
                                                 {"debugger", run_debugger},
                                                 {"variables", run_variables},

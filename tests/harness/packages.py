@@ -19,6 +19,7 @@ from pathlib import Path
 import pytest
 
 from cluster import ROOT, TROUPE
+from released import build_released
 
 RELEASED = "7f46e51"
 KEPT = Path(ROOT, "build/packages")
@@ -42,9 +43,11 @@ def archive(program: str = TROUPE) -> Path:
 
 
 def released_program() -> str:
-    if not os.environ.get("TROUPE_RELEASED"):
-        pytest.skip(f"TROUPE_RELEASED does not name a program built from commit {RELEASED}")
-    return os.environ["TROUPE_RELEASED"]
+    """The one that TROUPE_RELEASED names, or else one that is built once from that commit."""
+    program = os.environ.get("TROUPE_RELEASED") or build_released(RELEASED)
+    if not program:
+        pytest.skip(f"this clone lacks commit {RELEASED}")
+    return program
 
 
 def released_package() -> Path:

@@ -202,6 +202,10 @@ class Machine:
             shutil.copy(archive, self.path("/tmp/image.tar"))
             self.run("ctr", "--address", socket, "-n", "k8s.io", "images", "import", "/tmp/image.tar")
 
+    def bring_image(self, name: str = "busybox.tar") -> None:
+        """That archive, into its administrator's directory."""
+        shutil.copy(Path(_images(), name), self.path(self.environment["HOME"]))
+
     # On a master:
     def kubectl(self, *words: str, **more: Any) -> str:
         return self.run("kubectl", "--kubeconfig", f"{DATA}/master/kubeconfig", *words, **more)

@@ -1,0 +1,55 @@
+"""What is on a machine of the fixture `site`, to compare before and after."""
+import os
+import re
+import subprocess
+from pathlib import Path
+
+from cluster import Failed, until
+
+from tests.harness.site import Machine
+
+# The test's own files, and what kubectl keeps.
+OWN = re.compile(r"file (/home/admin|/mnt)\b")
+
+
+def traces(machine: Machine) -> set[str]:
+    """Its files, control groups, mounts, links, addresses, routes, rules and processes: a line each."""
+    def of_network(*command: str) -> list[str]:
+        return subprocess.run(["nsenter", "-t", str(machine.pid), "-n", *command], check=True, capture_output=True,
+                              text=True).stdout.splitlines()
+
+    written = [f"/{path.relative_to(machine.dir / 'upper')}" for path in (machine.dir / "upper").rglob("*")]
+    # The overlay copies a directory up when something is written into it, and marks one that is removed.
+    files = [path for path in written if not os.path.isdir(machine.root + path)
+             or not machine.path(path).is_dir() and os.listdir(machine.root + path)]
+    files += machine.run("find", "/var/lib", "/run", "/tmp", "/dev/shm", "-xdev").splitlines()
+    seen = {
+        "file": files,
+        "group": machine.run("find", "/sys/fs/cgroup", "-type", "d").splitlines(),
+        "mount": [line.split()[4] for line in Path(f"/proc/{machine.pid}/mountinfo").read_text().splitlines()],
+        "link": [re.split("[:@]", line)[1].strip() for line in of_network("ip", "-o", "link")],
+        "address": [" ".join(line.split()[1:4]) for line in of_network("ip", "-o", "-4", "address")],
+        "route": of_network("ip", "-4", "route", "show", "table", "all") + of_network("ip", "rule"),
+        "rule": [line.strip() for line in of_network("nft", "--stateless", "list", "ruleset")],
+        "process": [f"{comm.parent.name} {name}" for comm in machine.path("/proc").glob("[0-9]*/comm")
+                    if (name := _text(comm))],
+    }
+    return {line for kind, all in seen.items() for one in all if not OWN.match(line := f"{kind} {one}")}
+
+
+def _text(file: Path) -> str:
+    try:
+        return file.read_text().strip()
+    except OSError:  # the process has ended
+        return ""
+
+
+def assert_as_before(machine: Machine, before: set[str], apart_from: tuple[str, ...] = ()) -> None:
+    """Waits a little: the kernel takes a pod's network apart after its end."""
+    def same() -> bool:
+        now = traces(machine)
+        if any(not line.startswith(apart_from) for line in now ^ before):
+            raise Failed(f"left: {sorted(now - before)}; lost: {sorted(before - now)}")
+        return True
+
+    until(same, 20, f"{machine.name} is as before")
