@@ -55,11 +55,32 @@ findings check_user(const needs&, const facts& seen) {
                            "run it, and this check, as root")};
 }
 
+struct containerd_release {
+  std::string text;
+  int first = 0;
+  int line = 0;
+  int patch = 0;
+};
+
+std::optional<containerd_release> containerd_release_of(const facts& seen) {
+  const auto said = words_of(seen.containerd);
+  if (said.size() < 3)
+    return std::nullopt;
+  containerd_release out{.text = said[2]};
+  std::istringstream in{said[2].substr(said[2].starts_with('v') ? 1 : 0)};
+  char dot = 0;
+  in >> out.first >> dot >> out.line >> dot >> out.patch;
+  return in ? std::optional{out} : std::nullopt;
+}
+
 findings check_runtime(const needs& wanted, const facts& seen) {
   if (!wanted.runtime_socket.empty())
     return {seen.runtime_socket ? ok("a socket is at " + wanted.runtime_socket)
                                 : fail("no socket is at " + wanted.runtime_socket,
                                        "start the runtime, or correct containerRuntimeEndpoint")};
+  if (auto is = containerd_release_of(seen); is && is->first == 1 && is->line < 6)
+    return {fail("containerd " + is->text + " does not serve version 1 of the CRI",
+                 "install containerd 1.6.22 or later")};
   if (seen.missing_programs.empty())
     return {ok("containerd, " + wanted.oci_runtime + " and what they call are installed")};
   return {
@@ -69,19 +90,13 @@ findings check_runtime(const needs& wanted, const facts& seen) {
 
 /// These versions close a container's pipes at its exit, read or not (containerd's change 8643).
 findings check_logs(const needs&, const facts& seen) {
-  const auto said = words_of(seen.containerd);
-  if (said.size() < 3)
+  const auto is = containerd_release_of(seen);
+  if (!is)
     return {ok("not checked: the runtime's version is unknown here")};
-  std::istringstream in{said[2].substr(said[2].starts_with('v') ? 1 : 0)};
-  int first = 0;
-  int line = 0;
-  int patch = 0;
-  char dot = 0;
-  in >> first >> dot >> line >> dot >> patch;
-  if (in && first == 1 && ((line == 6 && patch < 22) || (line == 7 && patch < 3)))
-    return {warn("containerd " + said[2] + " may drop the last lines of a container that exits",
+  if (is->first == 1 && ((is->line == 6 && is->patch < 22) || (is->line == 7 && is->patch < 3)))
+    return {warn("containerd " + is->text + " may drop the last lines of a container that exits",
                  "install containerd 1.6.22, 1.7.3 or later")};
-  return {ok("containerd " + said[2] + " is not known to drop lines")};
+  return {ok("containerd " + is->text + " is not known to drop lines")};
 }
 
 findings check_swap(const needs& wanted, const facts& seen) {

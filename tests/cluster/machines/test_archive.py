@@ -20,9 +20,8 @@ def cron_job(zone):
             "spec": {"schedule": "@every 1s", "timeZone": zone, "jobTemplate": {"spec": {"template": {"spec": pod}}}}}
 
 
-@pytest.mark.parametrize("version", [11, 13])
-def test_it_runs_pods_with_its_own_libraries_and_children_with_the_systems(site, version):
-    machine = unpacked(site, version, "/srv/any: $folder")
+def test_it_runs_pods_with_its_own_libraries_and_children_with_the_systems(site):
+    machine = unpacked(site, 13, "/srv/any: $folder")
     machine.sh("rm -rf /usr/lib/*/gconv /usr/share/zoneinfo/US")
     machine.path("/etc/master.yaml").write_text("name: m\n", encoding="utf-16")
     machine.found("--config", "/etc/master.yaml")
@@ -45,6 +44,15 @@ def test_it_runs_pods_with_its_own_libraries_and_children_with_the_systems(site,
     platform = machine.run("dpkg", "--print-architecture")
     assert machine.get("node", "a")["status"]["nodeInfo"]["architecture"] == platform
     assert f'"linux/{platform}"' in machine.kubectl("get", "--raw", "/version")
+
+
+def test_a_master_runs_on_an_older_c_library_and_an_old_containerd_is_named(site):
+    machine = unpacked(site, 11)
+    machine.found()
+    machine.apply(cron_job("Europe/Berlin"))
+    until(lambda: machine.get("pods")["items"], 120, "the controllers make a Job and its pod")
+    checked = machine.attempt("troupe", "--data-dir", "/var/lib/troupe/node", "preflight", "node")
+    assert checked.returncode == 1 and "does not serve version 1 of the CRI" in checked.stdout
 
 
 def test_it_starts_itself_again(site):

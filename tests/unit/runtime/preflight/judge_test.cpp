@@ -56,6 +56,7 @@ const row rows[] = {
   {"fail user", [](machine& m) { m.seen.root = false; }},
   {"fail runtime: not installed: ctr, runc", [](machine& m) { m.seen.missing_programs = {"ctr", "runc"}; }},
   {"fail runtime: no socket is at /s", [](machine& m) { m.wanted.runtime_socket = "/s"; }},
+  {"fail runtime: containerd 1.4.13~ds1", [](machine& m) { m.seen.containerd = "containerd x 1.4.13~ds1 y"; }},
   {"warn logs: containerd 1.6.20~ds1", [](machine& m) { m.seen.containerd = "containerd x 1.6.20~ds1 y\n"; }},
   {"warn logs: containerd v1.7.2", [](machine& m) { m.seen.containerd = "containerd x v1.7.2 y\n"; }},
   {"", [](machine& m) { m.seen.containerd = "containerd x 1.6.22 y\n"; }},
