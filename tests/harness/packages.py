@@ -3,7 +3,7 @@
     a = site.machine("a", root=system(13), program=None)
     a.sh(f"tar -C /opt -xzf {a.upload(archive())}")
     b = site.machine("b", root=system(), program=None, systemd=True)
-    b.sh(f"apt-get install {b.upload(released_package())}")
+    b.sh(f"apt-get install {b.upload(released_package(released_program()))}")
 
 Packages are kept in build/packages, so that a run in tests/e2e/in-virtual-machine finds those of an earlier run."""
 import fcntl
@@ -50,10 +50,8 @@ def released_program() -> str:
     return program
 
 
-def released_package() -> Path:
+def released_package(program: str) -> Path:
     """As that commit's own script made it, with its units and maintainer scripts."""
-    program = released_program()
-
     def make(to: str) -> None:
         with tempfile.TemporaryDirectory() as clone:
             subprocess.run(["git", "clone", "--quiet", "--shared", "--no-checkout", ROOT, clone], check=True)

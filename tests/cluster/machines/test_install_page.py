@@ -3,13 +3,16 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+from cluster import SLOWNESS
+
 from tests.harness import until
+from tests.harness.kinds import Archived, Packaged
 from tests.harness.packages import released_program
 from tests.harness.pages import Page
 from tests.harness.site import DATA, PATIENCE, Machine, Site
 from tests.harness.traces import assert_as_before, traces
 
-pytestmark = [pytest.mark.root, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.root, pytest.mark.timeout(900 * SLOWNESS)]
 
 
 class Copied:
@@ -29,7 +32,8 @@ class Copied:
         machine.start(role, *words)
 
 
-KINDS = [pytest.param(Copied(), id="copied")]
+KINDS = [pytest.param(Copied(), id="copied"), pytest.param(Archived(), id="archive", marks=pytest.mark.long),
+         pytest.param(Packaged(), id="package", marks=pytest.mark.long)]
 
 
 def pods(master):

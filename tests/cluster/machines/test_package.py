@@ -63,8 +63,9 @@ def test_an_installation_starts_nothing_and_a_purge_leaves_nothing(machine):
     assert traces(machine) == []
 
 
+@pytest.mark.timeout(3600)  # the released program may have to be built
 def test_an_upgrade_from_the_released_package_restarts_the_services_and_no_pod(machine):
-    install(machine, packages.released_package())
+    install(machine, packages.released_package(packages.released_program()))
     process = run_cluster_with_pod(machine)
     before = pids(machine)
     install(machine, packages.package())  # which asks nothing about the edited settings
