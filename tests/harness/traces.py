@@ -8,8 +8,8 @@ from cluster import Failed, until
 
 from tests.harness.site import Machine
 
-# The test's own files, and what kubectl keeps.
-OWN = re.compile(r"file (/home/admin|/mnt)\b")
+# The test's own files, what kubectl keeps, and systemd's journal.
+OWN = re.compile(r"file (/home/admin|/mnt|/var/log/journal|/run/systemd/journal)\b")
 
 
 def traces(machine: Machine) -> set[str]:
