@@ -20,11 +20,19 @@ troupe_module(actors_main_certificates
   USES actors_main_master actors_api_http api_auth config_api config_codec config_kubeconfig config_pki config_settings
   LINKS nlohmann_json::nlohmann_json)
 
+# Addresses that change, and the virtual IP.
+troupe_module(main_address
+  SOURCES address/choice.cpp address/election.cpp address/follower.cpp address/masters_file.cpp address/search.cpp
+          address/virtual_ip.cpp
+  USES config_pki config_settings netd_host)
+troupe_module(actors_main_address SOURCES address/keepers.cpp address/locate.cpp
+  USES main_address actors_main_master actors_api_http)
+
 # Founding and joining: the door on a master, and who stands before it.
 troupe_module(actors_main_join
   SOURCES join/token.cpp join/protocol.cpp join/machine.cpp join/ask.cpp join/door.cpp join/enter.cpp
           join/vacancy.cpp
-  USES actors_main_master actors_main_up actors_api_front api_auth config_settings config_pki
+  USES main_address actors_main_master actors_main_up actors_api_front api_auth config_settings config_pki
        config_kubeconfig config_codec config_api
   LINKS nlohmann_json::nlohmann_json)
 
@@ -50,7 +58,7 @@ troupe_module(actors_main
           commands/member.cpp commands/snapshot.cpp commands/recover.cpp commands/kube_apiserver.cpp commands/preflight.cpp
           commands/bench.cpp commands/convert.cpp commands/settings.cpp commands/options.cpp
   USES actors_main_upkeep actors_trace why config_versions actors_main_up actors_main_master actors_main_join actors_bench actors_kernel_asio actors_storage_disk store_etcd store_seal_configuration actors_api_front
-       actors_kubelet actors_kubelet_server actors_console chaos_host actors_network actors_names actors_usage netd_balancer
+       actors_main_address actors_kubelet actors_kubelet_server actors_console chaos_host actors_network actors_names actors_usage netd_balancer
        runtime_host runtime_containerd runtime_cri runtime_devices runtime_fake runtime_image runtime_preflight_survey actors_debug actors_chaos_gateway actors_kubelet_statics actors_kubelet_relief
   LINKS nlohmann_json::nlohmann_json CLI11::CLI11)
 

@@ -12,6 +12,7 @@ command up_command(options&), down_command(options&), image_command(options&), m
   preflight_command(options&),
   node_command(options&), token_create_command(options&), version_command(options&), convert_command(options&),
   member_list_command(options&), member_remove_command(options&), member_recover_command(options&),
+  member_locate_command(options&),
   member_add_command(options&), snapshot_save_command(options&), snapshot_restore_command(options&),
   top_command(options&), debug_command(options&), record_command(options&), replay_command(options&),
   status_command(options&), kill_command(options&), trace_command(options&), bench_command(options&),

@@ -29,8 +29,10 @@ inline constexpr subcommand subcommands[] = {
   {"token create", token_create_command, "print a token with which a node may join"},
   {"version", version_command, "print the version"},
   {"convert", convert_command, "objects in another encoding or version, without a cluster"},
-  {"member", nullptr, "the masters that keep the store: list, remove, recover"},
+  {"member", nullptr, "the masters that keep the store: list, locate, remove, recover"},
   {"member list", member_list_command, "name, address, role, last contact and log index of each"},
+  {"member locate", member_locate_command,
+   "tell this machine's master or node the new address of a master that it cannot find"},
   {"member remove", member_remove_command,
    "take a master out for good, a dead one too; its process stops with exit code 3, and nothing "
    "may be lost by it"},

@@ -254,6 +254,10 @@ kernel::reply<join_answered> take_join(host_ptr self, const ask_to_join& m) {
   auto& s = self->state;
   const auto* known = s.core->members().find(m.id);
   const auto* before = member_named(s.core->members(), name_of(m.address));
+  // One that asks for itself tells a new address. If it was removed meanwhile, it stays out.
+  if (auto from = kernel::current_peer(*self);
+      from && from->name == name_of(m.address) && (!known || !leads(self)))
+    return kernel::answer(not_now("only a member changes its address, and only at the leader"));
   if (!known && before && before->role == raft::member_role::voter)
     return kernel::answer(
       failure{.reason = reason::conflict,

@@ -1,4 +1,6 @@
 // The commands that become a long-running process.
+#include "actors/main/address/follower.hpp"
+#include "actors/main/address/virtual_ip.hpp"
 #include "actors/main/certificates/remember.hpp"
 #include "actors/main/commands/settings.hpp"
 #include "actors/main/commands/token.hpp"
@@ -112,17 +114,40 @@ result<void> check_swap_if_asked(join::enter_options o) {
   return check_swap(asked);
 }
 
-result<int> begin(const settings::master& with) {
+constexpr int start_again_code = -1; // never an exit code
+
+/// `stored`: the settings are those of DATA_DIR/config.yaml.
+result<int> begin(settings::master with, bool stored = true) {
   warn_of(with);
-  return run_master(with);
+  address::follower own{with, stored};
+  OR_RETURN(auto code, run_master(with, true, &own));
+  return code == 0 && own.wants_restart() ? start_again_code : code;
 }
-result<int> begin(const settings::node& with) {
+result<int> begin(settings::node with, bool stored = true) {
   // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing else runs yet
   unsetenv(token_variable); // containerd and its children would inherit it
   warn_of(with);
   if (auto swap = check_swap(with); !swap) // its settings say true whether anybody asked or not
     std::cerr << "troupe: " << swap.error().message << std::endl;
-  return run_node(with);
+  address::follower own{with, stored};
+  OR_RETURN(auto code, run_node(with, &own));
+  return code == 0 && own.wants_restart() ? start_again_code : code;
+}
+
+/// A process that has stopped for a new address starts again, as the member that it is by now.
+result<int> or_again(result<int> ended, const char* role, const common_options& common,
+                     const member_options& o) {
+  if (!ended || *ended != start_again_code)
+    return ended;
+  std::vector<std::string> words{"--data-dir", common.data_dir, role};
+  if (!o.set.config.empty())
+    words.insert(words.end(), {"--config", o.set.config});
+  if (!o.set.config.empty() && !is_by_config(o)) // these keep the file from saying everything
+    words.insert(words.end(), {o.new_cluster ? "--new-cluster" : "--join=" + o.join});
+  for (const auto& one : o.set.sets)
+    if (!one.starts_with("token="))
+      words.insert(words.end(), {"--set", one});
+  return address::start_again(std::move(words));
 }
 
 /// Becomes a member of the cluster if this machine is none yet (kept in --data-dir), then runs.
@@ -130,11 +155,13 @@ result<int> start_master(const common_options& common, const member_options& o) 
   auto enters = enter_options_of(common, o);
   if (is_by_config(o)) {
     OR_RETURN(auto with, settings_from<settings::master>(o.set.config, o.set.sets));
-    return begin(with);
+    CHECK_RETURN(address::check_new_virtual_ip(with));
+    return begin(with, false);
   }
   if (join::is_member(common.data_dir)) {
     OR_RETURN(auto with, join::own_settings<settings::master>(enters));
     CHECK_RETURN(join::check_entered(common.data_dir, with));
+    CHECK_RETURN(address::check_new_virtual_ip(with));
     if (!o.new_cluster) // else it was interrupted before its first start
       CHECK_RETURN(join::check_store(with));
     CHECK_RETURN(renewal::remember_sets(common.data_dir, o.set.sets));
@@ -163,7 +190,7 @@ result<int> start_node(const common_options& common, const member_options& o) {
   auto enters = enter_options_of(common, o);
   if (is_by_config(o)) {
     OR_RETURN(auto with, settings_from<settings::node>(o.set.config, o.set.sets));
-    return begin(with);
+    return begin(with, false);
   }
   if (join::is_member(common.data_dir)) {
     OR_RETURN(auto with, join::own_settings<settings::node>(enters));
@@ -212,7 +239,9 @@ command master_command(options& line) {
   auto o = take_joining(line);
   take_settings<settings::master>(line, o->set);
   line.add("--new-cluster", o->new_cluster, "found a cluster of this one master");
-  return [o](const common_options& common) { return start_master(common, *o); };
+  return [o](const common_options& common) {
+    return or_again(start_master(common, *o), "master", common, *o);
+  };
 }
 
 command node_command(options& line) {
@@ -227,7 +256,7 @@ command node_command(options& line) {
     for (const auto& [key, value] : *flags)
       if (!value.empty())
         o->set.sets.push_back(key + "=" + value);
-    return start_node(common, *o);
+    return or_again(start_node(common, *o), "node", common, *o);
   };
 }
 

@@ -1,5 +1,6 @@
 #include "actors/main/join/enter.hpp"
 
+#include "actors/main/address/virtual_ip.hpp"
 #include "actors/main/certificates/judge.hpp"
 #include "actors/main/certificates/master_files.hpp"
 #include "actors/main/join/ask.hpp"
@@ -177,6 +178,7 @@ result<settings::master> found(const enter_options& o, founding begins) {
   OR_RETURN(auto with, load<settings::master>(o, proposal(role::master, address)));
   if (with.reached_at().empty() || with.reached_at() == "0.0.0.0")
     return no_address();
+  CHECK_RETURN(address::check_new_virtual_ip(with));
   with.masters = {{with.name, with_port(with.reached_at(), with.link_port)}};
   CHECK_RETURN(renewal::check_names(with));
   if (!begins.secrets) {

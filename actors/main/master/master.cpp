@@ -81,6 +81,7 @@ result<kernel::tree> master::tree(bool schedules) {
                 << "; that file is left as it is, and the other masters are asked to take "
                 << with_.name << " in again" << std::endl;
   }
+  member_ = opened.self;
   return master_tree(
     host_.process(), host_.links(), wires_,
     {.settings = with_,
@@ -112,7 +113,20 @@ result<kernel::tree> master::tree(bool schedules) {
      .flows = flows_,
      .etcd = etcd_,
      .clients = clients_,
-     .aggregated = aggregated_});
+     .aggregated = aggregated_,
+     .found = found_});
+}
+
+void master::keep_addresses(address::follower* own) {
+  addresses_ = address::keep_master(
+    with_, {host_.links(), masters_, ca_of(secrets_), own, [this] { host_.stop(); }},
+    {.process = host_.process(),
+     .api = wires_.api.front(),
+     .replica = caf::actor_cast<storage::peer_actor>(wires_.replica.slot().address()),
+     .self = member_,
+     .leads = [note = leadership_] { return note->get().here; },
+     .found = found_},
+    checks_);
 }
 
 /// Another one leads first, then those who wait here get their answers: a stop in order fails no
@@ -123,11 +137,12 @@ void master::leave(caf::actor_system& system) {
   wait_for<storage::handed_over>(self, replica, storage::hand_over{},
                                  2 * with_.election_timeout); // the replica's bound is one
   stop_https();
+  addresses_.reset(); // the virtual IP moves once its connections are closed
   if (observers_->webhook)
     wait_for<front::rest_sent>(self, audit_.handle(), front::send_rest{}, last_events_within);
 }
 
-result<int> master::run(bool schedules) {
+result<int> master::run(bool schedules, address::follower* own) {
   OR_RETURN(auto t, tree(schedules));
   add_debugger(t);
   add_chaos(t);
@@ -145,6 +160,7 @@ result<int> master::run(bool schedules) {
         host_.links().dial({m.name, kernel::role::master}, *at);
   CHECK_RETURN(start_https());
   CHECK_RETURN(start_console());
+  keep_addresses(own);
   add_checkup(t);
   auto code = host_.run(std::move(t), [this](caf::actor_system& system) { leave(system); });
   checkup_.stop();
@@ -152,7 +168,7 @@ result<int> master::run(bool schedules) {
   return code;
 }
 
-result<int> run_master(const settings::master& with, bool schedules) {
+result<int> run_master(const settings::master& with, bool schedules, address::follower* own) {
   runtime::allow_many_open_files(); // a watch is a connection
   if (std::filesystem::exists(removal_file(with))) {
     std::cerr << "troupe: start the master " << with.name << ": it was removed from the cluster ("
@@ -163,7 +179,7 @@ result<int> run_master(const settings::master& with, bool schedules) {
   chaos::wait_while_down(with.data_dir);
   OR_RETURN(auto s, load_secrets(with));
   master m{with, std::move(s)};
-  return m.run(schedules);
+  return m.run(schedules, own);
 }
 
 } // namespace troupe::program

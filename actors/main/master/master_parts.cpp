@@ -84,9 +84,10 @@ kernel::child replica_child(const kernel::process_ptr& process, kernel::links& l
   d.peer = [own = set.name, &links](member_id, const std::string& address) {
     return peer(own, links, address);
   };
-  d.call = [&links](const std::string& address) {
+  d.call = [&links, found = with.found](const std::string& address) {
     auto name = storage::name_of(address);
-    if (auto at = endpoint_of(address.substr(name.size() + 1)))
+    auto moved = found->get()[name];
+    if (auto at = endpoint_of(moved.empty() ? address.substr(name.size() + 1) : moved))
       links.call({name, kernel::role::master}, *at);
   };
   d.members = [board = with.masters, port = set.api_port](const raft::configuration& members,
@@ -177,7 +178,7 @@ kernel::tree api_tree(const master_wires& wires, const master_dependencies& with
   api.set.service_cidr = set.net.service_cidr;
   api.set.pod_cidr = set.net.pod_cidr;
   api.set.dns_address = set.net.dns_address;
-  api.set.api_hosts = {set.advertise_address, host_of(set.public_endpoint)};
+  api.set.api_hosts = {set.advertise_address, host_of(set.public_endpoint), set.virtual_ip};
   api.set.node_port_first = set.net.node_ports.first;
   api.set.node_port_last = set.net.node_ports.last;
   api.set.not_ready_toleration_seconds =

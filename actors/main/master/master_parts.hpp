@@ -18,6 +18,7 @@
 #include "actors/kernel/links/links.hpp"
 #include "actors/kernel/pool.hpp"
 #include "actors/kernel/supervision/supervisor.hpp"
+#include "actors/main/address/found.hpp"
 #include "actors/main/master/control_plane.hpp"
 #include "actors/storage/raw.hpp"
 #include "actors/storage/raw_watch.hpp"
@@ -84,6 +85,7 @@ struct master_dependencies {
   std::shared_ptr<etcd::cluster> etcd{}; // the store, instead of `store`; claimed. Null: built in
   std::shared_ptr<outbound::clients> clients{};         // null: nobody can be called
   std::shared_ptr<aggregation::directory> aggregated{}; // null: the pipeline serves all
+  address::found_ptr found = std::make_shared<address::found_board>();
 };
 
 /// Uses `links` for as long as the actors live.

@@ -9,6 +9,7 @@
 #include "actors/checkup/checkup.hpp"
 #include "actors/console/usher.hpp"
 #include "actors/debug/gateway.hpp"
+#include "actors/main/address/keepers.hpp"
 #include "actors/main/certificates/registrar.hpp"
 #include "actors/main/join/door.hpp"
 #include "actors/main/master/backups.hpp"
@@ -52,11 +53,12 @@ public:
       , trace_(host_.process())
       , masters_(make_masters_board(with)) {}
 
-  result<int> run(bool schedules);
+  result<int> run(bool schedules, address::follower* own);
 
 private:
   // master.cpp
   result<kernel::tree> tree(bool schedules);
+  void keep_addresses(address::follower* own);
   void leave(caf::actor_system& system);
 
   // master_edge.cpp
@@ -133,6 +135,9 @@ private:
   checkup::checks checks_; // its parts add theirs while it is assembled
   std::unique_ptr<http::server> https_;
   std::unique_ptr<http::server> console_; // null: no port of its own
+  member_id member_{};                    // in Raft's group; 0: the store is etcd
+  address::found_ptr found_ = std::make_shared<address::found_board>();
+  std::unique_ptr<address::keeper> addresses_;
   checkup::examiner checkup_;             // ends before what its checks use
 };
 

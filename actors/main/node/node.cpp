@@ -13,6 +13,7 @@
 #include "actors/kubelet/requests.hpp"
 #include "actors/kubelet/server/gate.hpp"
 #include "actors/kubelet/server/server.hpp"
+#include "actors/main/address/keepers.hpp"
 #include "actors/main/master/renewal/keeper.hpp"
 #include "actors/main/node/hollow.hpp"
 #include "actors/main/node/node_cordon.hpp"
@@ -79,7 +80,7 @@ public:
       , gate_(host_.process())
       , trace_(host_.process()) {}
 
-  result<int> run();
+  result<int> run(address::follower* own);
   /// Not empty: it has stopped to start again under this name (config/base/process_names.hpp).
   std::string next_name() const { return next_name_.get(); }
 
@@ -131,6 +132,7 @@ private:
   node_kubelet kubelet_{with_, runtime_};
   std::unique_ptr<http::server> https_;
   checkup::checks checks_; // its parts add theirs while it is assembled
+  std::unique_ptr<address::keeper> addresses_;
   std::function<void(const checkup::verdict&)> tell_kubelet_;
   checkup::examiner checkup_; // ends before what its checks use
 };
@@ -394,7 +396,7 @@ result<kernel::tree> node::tree() {
   return out;
 }
 
-result<int> node::run() {
+result<int> node::run(address::follower* own) {
   OR_RETURN(dns_, names::start(with_));
   if (!dns_.remark.empty())
     std::cerr << "troupe: " << dns_.remark << std::endl;
@@ -404,6 +406,11 @@ result<int> node::run() {
   CHECK_RETURN(host_.links().start(std::nullopt));
   OR_RETURN(masters_, node_masters::start(with_, secrets_.ca_pem, host_.links()));
   CHECK_RETURN(start_https());
+  addresses_ = address::keep_node(
+    with_, {host_.links(), masters_->masters(), secrets_.ca_pem, own, [this] { host_.stop(); }},
+    {.credential = [all = certificates_] { return all->get().at(up::node_credential_name); },
+     .found = [this](const auto& all) { masters_->found(all); }},
+    checks_);
   OR_RETURN(auto t, tree());
   t.children.push_back(debug::agent_child(host_.process(), host_.links()));
   t.children.push_back(chaos_child());
@@ -421,14 +428,14 @@ result<int> node::run() {
 
 } // namespace
 
-result<int> run_node(const settings::node& with) {
+result<int> run_node(const settings::node& with, address::follower* own) {
   umask(022); // what containers see is not for this program's user alone
   OR_RETURN(auto wishes, wishes_of(with));
   chaos::wait_while_down(with.data_dir);
   for (auto name = last_process_name(with);;) {
     OR_RETURN(auto s, load_secrets(with));
     node n{with, wishes, std::move(s), name};
-    OR_RETURN(auto code, n.run());
+    OR_RETURN(auto code, n.run(own));
     name = n.next_name();
     if (code != 0 || name.empty())
       return code;

@@ -1,38 +1,24 @@
 #include "actors/main/node/node_masters.hpp"
 
 #include "actors/client/types.hpp"
+#include "actors/main/address/masters_file.hpp"
 #include "actors/main/join/machine.hpp"
 #include "actors/main/master/master_parts.hpp"
 #include "config/base/process_names.hpp"
-#include "config/pki/files.hpp"
 #include "runtime/preflight/survey.hpp"
 
 #include <algorithm>
 #include <iostream>
-#include <sstream>
 
 namespace troupe::program {
 namespace {
 
 constexpr std::uint16_t usual_api_port = 6443;
 
-std::string list_file(const settings::node& with) { return with.data_dir + "/masters"; }
-
-/// A line each: NAME=HOST:PORT. One that is missing or damaged knows nobody.
-std::vector<settings::peer> read_list(const settings::node& with) {
-  std::vector<settings::peer> out;
-  auto text = pki::read_file(list_file(with));
-  std::istringstream in{text ? *text : std::string{}};
-  for (std::string line; std::getline(in, line);)
-    if (auto p = read_peer(line))
-      out.push_back(std::move(*p));
-  return out;
-}
-
 /// Those of the settings first; of the others the last known address.
 masters_known known_at_start(const settings::node& with) {
   masters_known out{.since = 0, .all = with.masters, .voters = {}, .api_port = usual_api_port};
-  for (auto& p : read_list(with))
+  for (auto& p : address::read_masters(with.data_dir))
     if (std::none_of(out.all.begin(), out.all.end(),
                      [&](const auto& m) { return m.name == p.name; }))
       out.all.push_back(std::move(p));
@@ -49,11 +35,13 @@ std::vector<balancer::backend_address> backends(const masters_known& masters) {
 }
 
 /// A master on this machine is yet to take the port: with the balancer there it could never start.
-bool is_promised(std::uint16_t port, const masters_known& masters) {
+/// `own`: the node's address, which the machine may lack at the moment.
+bool is_promised(std::uint16_t port, const masters_known& masters, const std::string& own) {
   return port == masters.api_port && std::ranges::any_of(masters.all, [&](const auto& m) {
            auto host = host_of(m.address);
-           return join::is_address(host) && join::own_address_towards({host, port}) == host
-                  && preflight::try_to_bind({.address = host, .port = port}) == 0;
+           if (join::is_address(host) && join::own_address_towards({host, port}) == host)
+             return preflight::try_to_bind({.address = host, .port = port}) == 0;
+           return host == own && preflight::try_to_bind({.address = "0.0.0.0", .port = port}) == 0;
          });
 }
 
@@ -64,7 +52,7 @@ std::string process_among(const std::vector<settings::peer>& masters, const std:
 } // namespace
 
 std::string last_process_name(const settings::node& with) {
-  auto kept = read_list(with);
+  auto kept = address::read_masters(with.data_dir);
   return process_among(kept.empty() ? with.masters : kept, with.name);
 }
 
@@ -89,7 +77,7 @@ void node_masters::serve() {
   if (!unserved_)
     return;
   auto at = endpoint_of(with_.balancer);
-  if (at && is_promised(at->port, board_->get()))
+  if (at && is_promised(at->port, board_->get(), with_.address))
     return;
   auto ca_pem = *std::exchange(unserved_, std::nullopt);
   if (!at) {
@@ -105,6 +93,27 @@ void node_masters::serve() {
     balancer_ = std::move(*started);
   else // a master of the same machine may have the port: it serves as well
     std::cerr << "no balancer here: " << started.error().message << std::endl;
+}
+
+void node_masters::take_found() {
+  auto found = found_.get();
+  if (found.empty())
+    return;
+  found_.set({});
+  const auto before = board_->get();
+  auto now = before;
+  for (const auto& m : found) {
+    auto known = std::ranges::find(now.all, m.name, &settings::peer::name);
+    if (known == now.all.end())
+      now.all.push_back(m);
+    else if (known->address != m.address)
+      known->address = m.address;
+    else
+      continue;
+    std::cerr << "troupe: found the master " << m.name << " at " << m.address << std::endl;
+  }
+  board_->set(now);
+  change(before, now);
 }
 
 client::api_servers node_masters::servers() const {
@@ -125,6 +134,7 @@ std::vector<renewal::renewer_actor> node_masters::renewers() const {
 
 kernel::child node_masters::follower(std::function<void(const std::string&)> named) {
   auto each_round = [this, named = std::move(named)] {
+    take_found();
     serve();
     if (auto known = board_->get(); !known.voters.empty()) // a master has told them
       named(process_among(known.all, with_.name));
@@ -142,9 +152,7 @@ kernel::child node_masters::follower(std::function<void(const std::string&)> nam
 }
 
 void node_masters::change(const masters_known& before, const masters_known& now) {
-  std::string list;
   for (const auto& m : now.all) {
-    list += m.name + "=" + m.address + "\n";
     if (std::find(before.all.begin(), before.all.end(), m) != before.all.end())
       continue;
     if (auto at = endpoint_of(m.address))
@@ -159,7 +167,7 @@ void node_masters::change(const masters_known& before, const masters_known& now)
   if (before.all == now.all)
     return;
   // Small and rare: written here.
-  if (auto saved = pki::write_file(list_file(with_), list, pki::secrecy::open); !saved)
+  if (auto saved = address::write_masters(with_.data_dir, now.all); !saved)
     std::cerr << "keep the list of masters: " << saved.error().message << std::endl;
 }
 

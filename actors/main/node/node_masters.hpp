@@ -34,6 +34,9 @@ public:
   /// Handles of their APIs, for the failover.
   client::api_servers servers() const;
   masters_known known() const { return board_->get(); }
+  const masters_board_ptr& masters() const { return board_; }
+  /// Where masters were found while none had a link. From any thread.
+  void found(std::vector<settings::peer> all) { found_.set(std::move(all)); }
   /// Who signs certificates.
   std::vector<renewal::renewer_actor> renewers() const;
   /// Keeps everything up to date. `named` is told regularly what this process should be called.
@@ -41,11 +44,13 @@ public:
 
 private:
   void serve();
+  void take_found();
   void change(const masters_known& before, const masters_known& now);
 
   settings::node with_;
   kernel::links& links_;
   masters_board_ptr board_;
+  board<std::vector<settings::peer>> found_;
   std::optional<std::string> unserved_; // the CA, as PEM, while the balancer is still to start
   std::unique_ptr<balancer::balancer> balancer_;
 };
