@@ -17,6 +17,7 @@ using json = nlohmann::json;
 constexpr auto facts_deadline = 5s;
 constexpr auto runtime_deadline = 5s;
 constexpr auto lease_deadline = 5s;
+constexpr auto runtime_starts_within = 20s;
 
 struct agent_state {
   agent_state() = default;
@@ -31,16 +32,19 @@ struct agent_state {
   std::string uid;
   std::string sent; // the status that the API took
   instant sent_at{};
+  duration started{}; // monotonic
   std::uint64_t looks = 0;
   bool looking = false;
   bool outdated = false; // by news that came during this look
 };
 using pointer = kernel::self_ptr<agent_actor, agent_state>;
 
+bool is_unfit(const node_reading& r) { return r.checked && r.checked->unfit; }
+
 void next_look(pointer self) {
   auto& s = self->state;
   s.looking = false;
-  const auto unfit = s.registered && s.reading.checked && s.reading.checked->unfit; // that may last
+  const auto unfit = s.registered && is_unfit(s.reading); // that may last
   self->after((s.was_ready || unfit) && !s.outdated ? s.with.update : s.with.hurry, agent_tick{s.looks});
 }
 
@@ -54,13 +58,20 @@ json status_in(std::string_view body) {
   return raw ? parsed(*raw) : json(nullptr);
 }
 
+/// A restarted node's runtime needs a moment. A Node that is Ready stays so meanwhile.
+bool awaits_runtime(pointer self, const json& before) {
+  const auto& s = self->state;
+  return !s.was_ready && says_ready(before) && !s.reading.shuts_down && !is_unfit(s.reading)
+         && self->monotonic() - s.started < runtime_starts_within;
+}
+
 void report(pointer self) {
   auto& s = self->state;
   auto before = parsed(s.sent);
   auto status = node_status(s.with.node, s.reading, before, self->now());
   auto ready = says_ready(status);
   auto due = self->now() - s.sent_at >= s.with.report;
-  if (!due && !differs(before, status))
+  if ((!due && !differs(before, status)) || (!ready && awaits_runtime(self, before)))
     return next_look(self);
   json body = {{"status", std::move(status)}};
   auto request = patch_request(s.user, {"", "nodes", {}, s.with.node.name}, "status", body.dump());
@@ -296,6 +307,7 @@ void rotate_logs(pointer self) {
 
 agent_actor::behavior_type agent(pointer self, const agent_settings& with) {
   self->state.with = with;
+  self->state.started = self->monotonic();
   self->state.user = node_user(with.node.name);
   self->state.random = self->process().random("kubelet/node");
   self->after(0ns, agent_tick{});
