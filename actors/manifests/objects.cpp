@@ -1,6 +1,7 @@
 #include "actors/manifests/objects.hpp"
 
 #include "config/base/encoding.hpp"
+#include "config/codec/yaml.hpp"
 #include "config/versions/manifest.hpp"
 
 #include <algorithm>
@@ -43,7 +44,10 @@ failure at_line(std::size_t line, const std::string& what) {
 }
 
 /// The reader names the line of a mistake in the syntax, and the number of a wrong object.
-failure located(const std::string& said, const std::vector<std::size_t>& lines) {
+failure located(std::string said, const std::vector<std::size_t>& lines) {
+  if (const auto value = said.find("Invalid value"); // more people may read findings than Secrets
+      value != std::string::npos && said.find("Secret") < value)
+    said = said.substr(0, value) + "it must be a string, and in `data` base64";
   constexpr std::string_view numbered = "object ";
   if (said.starts_with(numbered)) {
     const auto number = std::strtoull(said.c_str() + numbered.size(), nullptr, 10);
@@ -53,6 +57,24 @@ failure located(const std::string& said, const std::vector<std::size_t>& lines) 
   if (said.find("line ") == std::string::npos && lines.size() == 1)
     return at_line(lines.front(), said);
   return {.reason = reason::invalid, .message = said};
+}
+
+/// The later value would win unnoticed; where a `---` is missing, a whole object would be lost.
+result<void> check_keys(std::string_view text, const std::vector<std::size_t>& lines) {
+  std::size_t line = 1;
+  auto take_until = [&](std::size_t next) {
+    std::size_t end = 0;
+    for (; line < next && end < text.size(); ++line)
+      end = std::min(text.find('\n', end), text.size() - 1) + 1;
+    return std::exchange(text, text.substr(end)).substr(0, end);
+  };
+  take_until(lines.front());
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const auto document = take_until(i + 1 < lines.size() ? lines[i + 1] : SIZE_MAX);
+    if (std::vector<std::string> keys; codec::read_yaml_documents(document, &keys) && !keys.empty())
+      return at_line(lines[i], "the key " + keys.front() + " is there twice; is a --- missing?");
+  }
+  return {};
 }
 
 result<void> add_objects(json tree, std::size_t line, std::vector<object>& to) {
@@ -124,6 +146,7 @@ result<std::vector<object>> objects_in(std::string_view bytes) {
   auto all = versions::read_manifests(*schema::built_in(), text);
   if (!all)
     return located(all.error().message, lines);
+  CHECK_RETURN(check_keys(text, lines));
   for (std::size_t i = 0; i < all->size(); ++i)
     CHECK_RETURN(add_objects(std::move((*all)[i].tree), lines[std::min(i, lines.size() - 1)], out));
   return out;
