@@ -31,7 +31,7 @@ troupe_module(actors_main_address SOURCES address/keepers.cpp address/locate.cpp
 # Founding and joining: the door on a master, and who stands before it.
 troupe_module(actors_main_join
   SOURCES join/token.cpp join/protocol.cpp join/machine.cpp join/ask.cpp join/door.cpp join/enter.cpp
-          join/vacancy.cpp
+          join/vacancy.cpp join/again.cpp
   USES main_address actors_main_master actors_main_up actors_api_front api_auth config_settings config_pki
        config_kubeconfig config_codec config_api
   LINKS nlohmann_json::nlohmann_json)
@@ -71,7 +71,13 @@ troupe_module(main_bundle
 
 add_subdirectory(install)
 
+troupe_module(actors_main_certificate_commands
+  SOURCES certificates/holdings.cpp certificates/list_command.cpp certificates/renew_command.cpp
+          certificates/by_request.cpp certificates/kubeconfig_command.cpp
+  USES actors_main)
+
 add_executable(troupe program.cpp)
 target_link_libraries(troupe PRIVATE main_bundle actors_main_install)
 target_link_libraries(troupe PRIVATE actors_main chaos_command)
+target_link_libraries(troupe PRIVATE actors_main_certificate_commands)
 set_target_properties(troupe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})

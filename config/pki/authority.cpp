@@ -1,3 +1,4 @@
+#include "config/pki/prolong.hpp"
 #include "config/pki/x509.hpp"
 
 #include <algorithm>
@@ -163,6 +164,20 @@ result<certificate> authority::sign(const signing_request& wanted, const grant& 
   CHECK_RETURN(add_usages(made.get(), issuer, granted.usages));
   CHECK_RETURN(copy_names(made.get(), asked));
   return finish(std::move(made), issuer, self_.secret);
+}
+
+result<certificate> prolong(const authority& ca, instant now) {
+  x509_ptr made{X509_dup(ca.cert().native())};
+  if (!made)
+    return openssl_failure("copying the certificate of " + ca.cert().who().name);
+  CHECK_RETURN(set_serial(made.get()));
+  CHECK_RETURN(set_life(made.get(), std::min(ca.cert().not_before(), now - backdated),
+                        std::max(ca.cert().not_after(), now + authority_life)));
+  // It may name the old serial number.
+  if (auto at = X509_get_ext_by_NID(made.get(), NID_authority_key_identifier, -1); at >= 0)
+    X509_EXTENSION_free(X509_delete_ext(made.get(), at));
+  OR_RETURN(auto next, finish(std::move(made), ca.cert().native(), ca.secret()));
+  return certificate::from_pem(next.to_pem()); // OpenSSL caches what it has read of the old one
 }
 
 duration life_of(const certificate& c) {

@@ -45,6 +45,7 @@ void run_dns(std::string_view bytes);
 void run_reviews(std::string_view bytes);
 void run_tokens(std::string_view bytes);
 void run_machine_settings(std::string_view bytes);
+void run_pleas(std::string_view bytes);
 void run_frames(std::string_view bytes);
 void run_debugger(std::string_view bytes);
 void run_manifests(std::string_view bytes);

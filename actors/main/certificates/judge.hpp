@@ -44,7 +44,7 @@ struct readings {
   instant theirs{};
   duration skew() const { return theirs - own; }
 };
-inline constexpr duration tolerated_skew = 1min;
+inline constexpr duration tolerated_skew = pki::backdated;
 checkup::finding skew_finding(const std::string& master, const readings& r);
 
 } // namespace troupe::renewal

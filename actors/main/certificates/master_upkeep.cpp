@@ -1,7 +1,6 @@
 #include "actors/main/certificates/disk.hpp"
 #include "actors/main/certificates/master_files.hpp"
 #include "actors/main/certificates/watch.hpp"
-#include "config/base/board.hpp"
 
 #include <algorithm>
 
@@ -12,7 +11,6 @@ class master_upkeep final : public upkeep {
 public:
   explicit master_upkeep(const settings::master& with)
       : with_(with)
-      , address_(with.advertise_address)
       , watch_({keys_dir(with) + "/ca.crt", keys_dir(with) + "/front-proxy-ca.crt"},
                with.checkup_period, 6 * with.checkup_period) {}
 
@@ -25,11 +23,9 @@ public:
 
   step look(const surroundings& around, instant now) override {
     checkup::findings told;
-    const bool moved = with_.advertise_address != address_.get();
-    with_.advertise_address = address_.get();
     const auto rest = std::clamp<duration>(with_.certificate_duration / 20, 1s, 10min);
     // Reading keys is dear, so it is done when something has changed or may have.
-    if (moved || !wrong_.empty() || stamp_ != stamp_of(paths_) || now < repaired_at_
+    if (!wrong_.empty() || stamp_ != stamp_of(paths_) || now < repaired_at_
         || now - repaired_at_ >= rest) {
       if (auto done = repair(occasion::routine, now, told); !done)
         wrong_ = {{.reason = "CertificateNotRenewed",
@@ -37,8 +33,12 @@ public:
                    .fix = "put that right before the master's next start; ca.* and "
                           "front-proxy-ca.* are the same on every master"}};
     }
+    const bool renewed = !told.empty();
     told.insert(told.end(), wrong_.begin(), wrong_.end());
-    watch_.look(around, now, told);
+    if (!renewed) // else the new ones must not wait for a master that does not answer
+      watch_.look(around, now, told);
+    else
+      watch_.tell(told);
     journal_.note(told);
     return {held_, std::min(rest, with_.checkup_period)};
   }
@@ -46,7 +46,6 @@ public:
   step answered(const result<std::string>&, const surroundings& around, instant now) override {
     return look(around, now); // it asks nobody
   }
-  void follow(const std::string& address) override { address_.set(address); }
   std::string authorities() const override { return watch_.pem(); }
   checkup::findings findings() override { return journal_.take(); }
 
@@ -64,7 +63,6 @@ private:
   }
 
   settings::master with_;
-  board<std::string> address_;
   watch watch_;
   journal journal_;
   certificates held_;

@@ -68,7 +68,6 @@ public:
     return out;
   }
 
-  void follow(const std::string& address) override { address_.set(address); }
   std::string authorities() const override { return watch_.pem(); }
   checkup::findings findings() override { return journal_.take(); }
 
@@ -86,7 +85,7 @@ private:
   /// A former address is not kept: another machine may have it by now.
   pki::subject wanted() const {
     auto out = own_.cert.about();
-    if (pki::subject at; add_name(at, address_.get()) && !at.ips.empty())
+    if (pki::subject at; add_name(at, address_) && !at.ips.empty())
       out.ips = at.ips;
     return out;
   }
@@ -142,7 +141,7 @@ private:
 
   std::string dir_;
   duration period_;
-  board<std::string> address_;
+  std::string address_;
   watch watch_;
   journal journal_;
   pki::credential own_;

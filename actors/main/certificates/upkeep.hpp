@@ -43,8 +43,6 @@ public:
                         instant now) = 0;
 
   // From any thread.
-  /// The process has another address now. Its certificates have it after the next look.
-  virtual void follow(const std::string& address) = 0;
   /// The CAs' certificates as they are on disk, PEM.
   virtual std::string authorities() const = 0;
   /// For the checkup: each repair once, and all that was wrong at the last look.

@@ -81,6 +81,10 @@ void watch::look(const surroundings& around, instant now, checkup::findings& tol
   const bool calm = answers_ > 0 && off_.empty() && ca().valid_at(now) && around.linked;
   if (!last_round_ || now < *last_round_ || now - *last_round_ >= (calm ? calm_ : period_))
     round(around.masters, now, told);
+  tell(told);
+}
+
+void watch::tell(checkup::findings& told) const {
   for (const auto& [master, read] : off_)
     told.push_back(skew_finding(master, read));
   for (std::size_t i = 0; i < files_.size(); ++i)

@@ -34,6 +34,8 @@ public:
   /// Visits the masters if it is time, and takes a renewed CA. Adds to `told` what it did and all
   /// that is wrong.
   void look(const surroundings& around, instant now, checkup::findings& told);
+  /// Only adds what is wrong.
+  void tell(checkup::findings& told) const;
   /// Visits them now.
   void round(const std::vector<master_at>& masters, instant now, checkup::findings& told);
 

@@ -4,6 +4,7 @@
 #include "actors/main/certificates/remember.hpp"
 #include "actors/main/commands/settings.hpp"
 #include "actors/main/commands/token.hpp"
+#include "actors/main/join/again.hpp"
 #include "actors/main/join/enter.hpp"
 #include "actors/main/master/master.hpp"
 #include "actors/main/node/node.hpp"
@@ -186,6 +187,17 @@ result<int> start_master(const common_options& common, const member_options& o) 
   return begin(with);
 }
 
+/// A unit may keep a join command whose token is long gone, so that does not stop the node.
+result<void> use_token_again(join::enter_options enters, const member_options& o) {
+  enters.token = given_token(o.token, o.token_file).value_or({});
+  if (enters.token.empty())
+    enters.token = settings::environment()[token_variable];
+  CHECK_RETURN(join::check_same_cluster(enters));
+  if (auto done = join::join_again(std::move(enters)); !done)
+    std::cerr << "troupe: " + done.error().message + "; the node starts as it is" << std::endl;
+  return {};
+}
+
 result<int> start_node(const common_options& common, const member_options& o) {
   auto enters = enter_options_of(common, o);
   if (is_by_config(o)) {
@@ -193,6 +205,8 @@ result<int> start_node(const common_options& common, const member_options& o) {
     return begin(with, false);
   }
   if (join::is_member(common.data_dir)) {
+    if (!o.join.empty())
+      CHECK_RETURN(use_token_again(enters, o));
     OR_RETURN(auto with, join::own_settings<settings::node>(enters));
     auto ended = begin(with);
     if (!ended) // then this is the cause, and says more than a missing file

@@ -7,6 +7,7 @@
 #include "actors/main/install/service.hpp"
 #include "actors/main/install/split.hpp"
 #include "actors/main/install/units.hpp"
+#include "actors/main/join/again.hpp"
 #include "actors/main/join/enter.hpp"
 #include "actors/main/program.hpp"
 #include "config/base/encoding.hpp"
@@ -220,6 +221,9 @@ private:
         std::cerr << "troupe: " << kubelet_link << " is there already: CSI drivers and device "
                   << "plugins work only if it is a link to " << node_.is.dir << "/kubelet"
                   << std::endl;
+    } else if (!o_.address.empty()) {
+      OR_RETURN(auto given, at_door(node_));
+      return join::join_again(std::move(given));
     }
     return {};
   }
