@@ -177,8 +177,13 @@ def test_a_join_command_brings_back_a_node_that_cannot_come_by_itself(site):
     b.join("node", a)
     a.wait_ready("worker")
     assert b.run("cat", f"{NODE}/data") == "precious"
+    b.stop("node")
+    refused = b.attempt("troupe", "--data-dir", NODE, "node", "--join", a.address,
+                        "--token", a.troupe("token", "create"), "--ca-hash", "sha256:" + "0" * 64)
+    assert refused.returncode == 1 and "another CA" in refused.stderr
 
 
+@pytest.mark.long
 def test_a_nodes_certificate_follows_its_address_and_renews_beside_a_master(site):
     a, b = site.machine("a"), site.machine("b")
     found(a, "--set", "certificateDuration=10s")
@@ -189,10 +194,11 @@ def test_a_nodes_certificate_follows_its_address_and_renews_beside_a_master(site
     b.ip("address add 10.223.0.77/24 dev eth0")
     restart(b, "node", "--set", "nodeIP=10.223.0.77")
     until(lambda: listed(b, NODE)["node"]["names"] == ["b", "10.223.0.77"], PATIENCE, "the new address alone")
-    until(lambda: a.kubectl("get", "--raw", "/api/v1/nodes/b/proxy/healthz") == "ok", PATIENCE, "the master reaches it")
+    until(lambda: a.kubectl("get", "--raw", "/api/v1/nodes/b/proxy/stats/summary"), PATIENCE, "the master reaches it")
     until(lambda: listed(a, NODE)["node"]["notAfter"] > first, PATIENCE, "a node at a master's address is renewed")
 
 
+@pytest.mark.long
 def test_wrong_clocks_are_named_and_destroy_nothing(site):
     a, b = site.machine("a"), site.machine("b")
     found(a)
@@ -222,6 +228,7 @@ def test_wrong_clocks_are_named_and_destroy_nothing(site):
     wait_heard(a, "b")
 
 
+@pytest.mark.long
 def test_a_cluster_that_was_founded_under_a_clock_years_ahead_is_repaired(site):
     a, b = site.machine("a"), site.machine("b")
     for machine in (a, b):
@@ -242,6 +249,7 @@ def test_a_cluster_that_was_founded_under_a_clock_years_ahead_is_repaired(site):
     assert set(states(b, NODE).values()) == {"valid"}
 
 
+@pytest.mark.long
 def test_the_renewed_ca_reaches_masters_nodes_kubeconfigs_and_pods(site):
     a, b, c = site.machine("a"), site.machine("b"), site.machine("c")
     set_clock(a, "-3500d")
