@@ -9,6 +9,7 @@
 #include "actors/main/install/units.hpp"
 #include "actors/main/join/again.hpp"
 #include "actors/main/join/enter.hpp"
+#include "actors/main/join/machine.hpp"
 #include "actors/main/program.hpp"
 #include "config/base/encoding.hpp"
 #include "config/pki/files.hpp"
@@ -239,9 +240,10 @@ private:
     OR_RETURN(auto with, settings_in<settings::master>(master_.is));
     OR_RETURN(auto api, api_of(with));
     OR_RETURN(auto token, make_token(api, role::node, own_token_life));
-    node_.propose("nodeIP", with.reached_at());
     OR_RETURN(auto given, node_.options());
-    const auto& host = with.reached_at();
+    auto host = with.reached_at(); // which becomes the node's address
+    if (join::own_address_towards({host, with.api_port}) != host) // a name, or behind a NAT
+      host = with.bind_address == "0.0.0.0" ? join::own_address() : with.bind_address;
     given.address = (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":"
                     + std::to_string(with.api_port);
     given.token = token.text();

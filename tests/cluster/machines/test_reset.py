@@ -83,7 +83,10 @@ def test_half_is_gone_already(site, damage):
 @pytest.mark.long
 def test_a_node_by_hand_on_a_containerd_that_is_not_its_own(site):
     master, node = site.machine("m"), site.machine("n")
-    master.found()
+    untouched = traces(master)
+    master.spawn("master", "troupe", "master", "--new-cluster")  # in ~/.troupe
+    master.sh(f"mkdir {DATA}; ln -s ~/.troupe {DATA}/master")  # for the harness
+    master.wait_serving()
     node.path("/etc/theirs.toml").write_text("""version = 2
 [plugins."io.containerd.grpc.v1.cri"]
   sandbox_image = "docker.io/library/hello:1"
@@ -112,6 +115,9 @@ def test_a_node_by_hand_on_a_containerd_that_is_not_its_own(site):
     assert node.run("ctr", "-n", "k8s.io", "containers", "list", "-q") == "theirs"
     assert_as_before(node, before, apart_from=("file /var/lib/containerd/", "file /run/containerd/", "file /run/netns",
                                                "mount /run/netns"))
+    master.sh(f"rm -r {DATA}; troupe reset --yes")
+    assert not master.path("/home/admin/.troupe").exists()
+    assert_as_before(master, untouched)
 
 
 @pytest.mark.long
