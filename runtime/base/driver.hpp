@@ -9,6 +9,7 @@
 #include "runtime/base/types.hpp"
 
 #include <functional>
+#include <stop_token>
 
 namespace troupe::runtime {
 
@@ -18,7 +19,7 @@ template <class T> using reply = std::function<void(result<T>)>;
 struct deadlines {
   duration request = 2min; // what is not named here
   duration sandbox = 4min; // running and stopping a sandbox: the pod network may be slow
-  duration pull = 10min;
+  duration pull_progress = 1min; // a pull that gets nothing from its registry; 0: none
 };
 
 class driver {
@@ -49,8 +50,10 @@ public:
 
   /// The image by any name; reason::not_found when it is not on this node.
   virtual void image_status(std::string name, reply<image> to) = 0;
-  /// Answers the id of what was pulled. Credentials are tried in turn; none: as nobody.
-  virtual void pull(std::string name, std::vector<credentials> auth, reply<std::string> to) = 0;
+  /// Answers the id of what was pulled. Credentials are tried in turn; none: as nobody. It takes as
+  /// long as it makes progress, and may be cancelled through `unwanted`.
+  virtual void pull(std::string name, std::vector<credentials> auth, reply<std::string> to,
+                    std::stop_token unwanted) = 0;
   /// reason::method_not_allowed where the runtime does not tell.
   virtual void progress(reply<downloads> to) = 0;
   /// Answers the directories that make up the image's files, the top one first. They stay as long

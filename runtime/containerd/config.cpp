@@ -44,6 +44,7 @@ std::string config_text(const options& with, const runtime::machine& machine,
   // Whom the kubelet hands over for exec, attach and port-forward comes to this node alone.
   out += "stream_server_address = \"127.0.0.1\"\nstream_server_port = \"0\"\n";
   out += "stream_idle_timeout = \"4h0m0s\"\n";
+  out += "image_pull_progress_timeout = \"0s\"\n"; // the node watches pulls; 1.6 cannot
   out += "sandbox_image = " + quoted(with.sandbox_image) + "\n";
   out += "disable_apparmor = " + std::string(truth(!machine.apparmor)) + "\n";
   out += "systemd_cgroup = false\n";

@@ -38,6 +38,13 @@ void calls::stop() {
   empty_.wait(lock, [this] { return active_.empty(); });
 }
 
+std::function<void()> calls::canceller(const std::shared_ptr<grpc::ClientContext>& of) {
+  return [call = std::weak_ptr{of}] {
+    if (auto context = call.lock())
+      context->TryCancel();
+  };
+}
+
 bool calls::enter(grpc::ClientContext* context) {
   std::lock_guard lock(mutex_);
   if (stopped_)

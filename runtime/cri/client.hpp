@@ -38,9 +38,11 @@ public:
   void stop();
 
   /// `method(context, request, response, done)` starts the call; `then` gets its outcome on a gRPC
-  /// thread, exactly once. `tried` names the call in failures and must be a literal.
+  /// thread, exactly once. `tried` names the call in failures and must be a literal. Answers what
+  /// cancels the call, on any thread and at any time.
   template <class Response, class Request, class Method, class Then>
-  void start(const char* tried, Request request, duration limit, Method method, Then then) {
+  std::function<void()> start(const char* tried, Request request, duration limit, Method method,
+                              Then then) {
     struct flight {
       grpc::ClientContext context;
       Request request;
@@ -51,9 +53,10 @@ public:
     held->context.set_deadline(deadline_in(limit));
     if (!enter(&held->context)) {
       then(result<Response>(failure{reason::unavailable, "the runtime client is shut down"}));
-      return;
+      return [] {};
     }
     auto* raw = held.get();
+    auto cancel = canceller({held, &raw->context});
     method(
       &raw->context, &raw->request, &raw->response,
       [this, tried, held = std::move(held), then = std::move(then)](const grpc::Status& status) {
@@ -63,9 +66,11 @@ public:
           then(result<Response>(failure_of(status, tried)));
         leave(&held->context);
       });
+    return cancel;
   }
 
 private:
+  static std::function<void()> canceller(const std::shared_ptr<grpc::ClientContext>& of);
   bool enter(grpc::ClientContext* context);
   void leave(grpc::ClientContext* context);
 

@@ -6,6 +6,7 @@
 #include "runtime/cri/events.hpp"
 #include "runtime/cri/inspection.hpp"
 #include "runtime/cri/layers.hpp"
+#include "runtime/cri/pulls.hpp"
 #include "runtime/cri/users.hpp"
 
 #include <optional>
@@ -53,7 +54,8 @@ public:
       , oom_kills_container_(with.oom_kills_container)
       , channel_(connect(with.socket))
       , runtime_(wire::RuntimeService::NewStub(channel_))
-      , images_(wire::ImageService::NewStub(channel_)) {}
+      , images_(wire::ImageService::NewStub(channel_))
+      , pulls_(calls_, channel_, with.socket, limits_) {}
 
   ~cri_driver() override {
     events_.reset();
@@ -230,32 +232,8 @@ public:
   }
 
   void pull(std::string name, std::vector<runtime::credentials> auth,
-            runtime::reply<std::string> to) override {
-    auto rest = auth;
-    std::optional<runtime::credentials> first;
-    if (!rest.empty()) {
-      first = rest.front();
-      rest.erase(rest.begin());
-    }
-    pull_as(name, first, [this, name, rest, to = std::move(to)](result<std::string> r) {
-      if (r || rest.empty())
-        return to(std::move(r));
-      pull(name, rest, to);
-    });
-  }
-
-  void pull_as(std::string name, const std::optional<runtime::credentials>& auth,
-               runtime::reply<std::string> to) {
-    wire::PullImageRequest request;
-    request.mutable_image()->set_image(std::move(name));
-    if (auth) {
-      request.mutable_auth()->set_username(auth->user);
-      request.mutable_auth()->set_password(auth->password);
-    }
-    calls_.start<wire::PullImageResponse>(
-      "pull image", std::move(request), limits_.pull, TROUPE_CRI(images_, PullImage),
-      answer<wire::PullImageResponse>(
-        std::move(to), [](const auto& r) { return result<std::string>(r.image_ref()); }));
+            runtime::reply<std::string> to, std::stop_token unwanted) override {
+    pulls_.pull(std::move(name), std::move(auth), std::move(to), std::move(unwanted));
   }
 
   void progress(runtime::reply<runtime::downloads> to) override {
@@ -409,6 +387,7 @@ private:
   std::unique_ptr<wire::ImageService::Stub> images_;
   id_ranges ranges_;
   calls calls_;
+  puller pulls_;
   std::optional<event_source> events_;
 };
 

@@ -2,9 +2,6 @@
 
 #include "containerd_events.pb.h"
 
-#include <grpcpp/generic/generic_stub.h>
-#include <grpcpp/impl/codegen/proto_utils.h>
-
 #include <sstream>
 
 namespace troupe::cri {
@@ -12,20 +9,6 @@ namespace troupe::cri {
 namespace {
 
 namespace native = ::containerd::services::events::v1;
-
-/// `method` must be a literal.
-template <class Response, class Request>
-void call_containerd(const containerd_line& line, const char* method, Request request,
-                     runtime::reply<Response> to) {
-  auto begin = [&](grpc::ClientContext* context, const Request* asked, Response* answered,
-                   std::function<void(grpc::Status)> ended) {
-    context->AddMetadata("containerd-namespace", "k8s.io");
-    grpc::TemplatedGenericStub<Request, Response>(line.channel)
-      .UnaryCall(context, method, {}, asked, answered, std::move(ended));
-  };
-  line.through.start<Response>("ask containerd for layers", std::move(request), line.limit, begin,
-                               std::move(to));
-}
 
 result<std::vector<std::string>> directories_of(const native::MountsResponse& root) {
   std::vector<std::string> out;

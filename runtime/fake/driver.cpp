@@ -154,7 +154,8 @@ public:
       to);
   }
 
-  void pull(std::string name, std::vector<runtime::credentials>, reply<std::string> to) override {
+  void pull(std::string name, std::vector<runtime::credentials>, reply<std::string> to,
+            std::stop_token) override {
     later(
       with_.pull,
       [this, name, to] {

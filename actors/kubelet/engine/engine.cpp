@@ -15,12 +15,14 @@ struct waited_its_turn {}; // in the trace
 namespace {
 
 constexpr auto list_deadline = 5s;
+constexpr auto unwanted_pull_ends_within = 1s;
 
 /// One pull for all who ask for the same name with the same credentials.
 struct shared_pull {
   pull_image what;
-  std::vector<kernel::promise<made>> askers;
+  std::vector<std::pair<std::weak_ptr<const void>, kernel::promise<made>>> askers;
   bool begun = false;
+  std::stop_source cancel{};
 };
 
 struct waiting_sandbox {
@@ -39,6 +41,7 @@ struct engine_state {
   std::map<std::string, std::string> prints; // by uid: what the last list showed of that pod
   pulls how = pulls::together;
   std::deque<shared_pull> queue; // in the order of asking: those under way are in front
+  bool pull_timer = false;       // is set
   turns starts;
   std::deque<waiting_sandbox> line;
   bool line_timer = false; // is set
@@ -206,9 +209,11 @@ auto find_pull(engine_state& state, const pull_image& what) {
 
 void begin_pulls(pointer self);
 
-void end_pull(pointer self, const pull_image& what, const result<std::string>& r) {
-  auto over = find_pull(self->state, what);
-  for (const auto& asker : over->askers)
+void end_pull(pointer self, const std::stop_source& which, const result<std::string>& r) {
+  auto over = std::ranges::find(self->state.queue, which, &shared_pull::cancel);
+  if (over == self->state.queue.end())
+    return; // it was cancelled
+  for (const auto& [wanted, asker] : over->askers)
     to_made(asker)(r);
   self->state.queue.erase(over);
   begin_pulls(self);
@@ -220,21 +225,48 @@ void begin_pulls(pointer self) {
   for (std::size_t i = 0; i < std::min(most, state.queue.size()); ++i) {
     if (std::exchange(state.queue[i].begun, true))
       continue;
-    auto what = state.queue[i].what;
-    state.driver->pull(
-      what.name, what.auth,
-      [self, me = caf::actor_cast<engine_actor>(self), what](const result<std::string>& r) {
-        kernel::tell(me, driver_timer{[self, what, r] { end_pull(self, what, r); }});
-      });
+    const auto& one = state.queue[i];
+    auto ended = [self, me = caf::actor_cast<engine_actor>(self),
+                  which = one.cancel](const result<std::string>& r) {
+      kernel::tell(me, driver_timer{[self, which, r] { end_pull(self, which, r); }});
+    };
+    state.driver->pull(one.what.name, one.what.auth, ended, one.cancel.get_token());
   }
 }
 
+void cancel_unwanted_pulls(pointer self) {
+  auto& queue = self->state.queue;
+  for (auto one = queue.begin(); one != queue.end();) {
+    if (!std::ranges::all_of(one->askers, [](const auto& a) { return a.first.expired(); })) {
+      ++one;
+      continue;
+    }
+    one->cancel.request_stop();
+    for (auto& [wanted, asker] : one->askers)
+      asker.answer(failure{reason::unavailable, "pull image: no pod wants it any more"});
+    one = queue.erase(one);
+  }
+  begin_pulls(self);
+}
+
+void watch_pulls(pointer self) {
+  if (self->state.queue.empty() || std::exchange(self->state.pull_timer, true))
+    return;
+  self->after(unwanted_pull_ends_within, driver_timer{[self] {
+                self->state.pull_timer = false;
+                cancel_unwanted_pulls(self);
+                watch_pulls(self);
+              }});
+}
+
 void pull_in_turn(pointer self, const pull_image& what, kernel::promise<made> later) {
+  cancel_unwanted_pulls(self); // a pod that replaces another does not inherit a dead pull
   auto& queue = self->state.queue;
   auto same = find_pull(self->state, what);
   auto& one = same != queue.end() ? *same : queue.emplace_back(shared_pull{.what = what});
-  one.askers.push_back(std::move(later));
+  one.askers.emplace_back(what.wanted, std::move(later));
   begin_pulls(self);
+  watch_pulls(self);
 }
 
 kernel::reply<progress> progress_of(pointer self, const std::string& name) {

@@ -97,6 +97,7 @@ struct pull_image {
   using local_only = void;
   std::string name;
   std::vector<runtime::credentials> auth; // tried in turn; none: as nobody
+  std::weak_ptr<const void> wanted;       // the pull ends when this has expired for all who asked
 };
 /// How far a pull_image has come.
 struct ask_progress {

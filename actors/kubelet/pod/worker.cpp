@@ -241,6 +241,7 @@ void leave_step(pointer self) {
   auto& s = self->state;
   ++s.epoch;
   s.after_told = nullptr;
+  s.pulling.reset();
   s.starting = false;
   s.interrupt = false;
   s.busy = false;
@@ -333,6 +334,8 @@ void learn(pointer self, const pod_is& m) {
     s.spec.meta.deleted && (!was_deleted || s.spec.meta.grace.value_or(0) < old_grace.value_or(0));
   if (ends)
     turn_to_end(self);
+  else if (pulls_in_vain(s))
+    leave_step(self);
   if (first)
     tell_refusal(self);
   if (first && !s.spec.volumes.empty())

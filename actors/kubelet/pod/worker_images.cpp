@@ -8,7 +8,7 @@ namespace troupe::kubelet::work {
 namespace {
 
 constexpr auto image_deadline = 5min; // the driver's own deadlines are shorter
-constexpr auto pull_deadline = 1h;    // with the pulls before it
+constexpr auto pull_deadline = 1h;    // then it asks again: a pull takes as long as it needs
 constexpr auto first_report = 3s;     // each further one waits twice as long
 
 /// One image that a container waits for.
@@ -64,6 +64,20 @@ void pulled(pointer self, const fetching_ptr& f, const std::string& id) {
     }));
 }
 
+void await_pull(pointer self, const fetching_ptr& f, const engine::pull_image& what) {
+  self->ask(self->state.with->engine, what, pull_deadline)
+    .then(unless_outdated(
+      self, [self, f, what, asked = self->monotonic()](const result<engine::made>& r) {
+        if (!r && r.error().reason == reason::timeout && self->monotonic() - asked >= pull_deadline)
+          return await_pull(self, f, what);
+        f->pulling = false;
+        self->state.pulling.reset();
+        if (!r)
+          return f->failed(f->name, {"ErrImagePull", r.error().message});
+        pulled(self, f, r->id);
+      }));
+}
+
 void pull(pointer self, const fetching_ptr& f) {
   auto& s = self->state;
   for (const auto& secret : s.spec.pull_secrets)
@@ -74,16 +88,8 @@ void pull(pointer self, const fetching_ptr& f) {
   f->pulling = true;
   f->began = self->now();
   report_progress(self, f, first_report);
-  self
-    ->ask(s.with->engine,
-          engine::pull_image{f->name, credentials_for(s.spec, f->name, s.known_refs)},
-          pull_deadline)
-    .then(unless_outdated(self, [self, f](const result<engine::made>& r) {
-      f->pulling = false;
-      if (!r)
-        return f->failed(f->name, {"ErrImagePull", r.error().message});
-      pulled(self, f, r->id);
-    }));
+  s.pulling = std::make_shared<const std::string>(f->name);
+  await_pull(self, f, {f->name, credentials_for(s.spec, f->name, s.known_refs), s.pulling});
 }
 
 void present(pointer self, const fetching_ptr& f, runtime::image image) {
@@ -146,6 +152,14 @@ void fetch_images(pointer self, const container& c, const image_failed& failed,
         && std::ranges::count(c.mounts, v.name, &volume_mount::name) != 0)
       return hold(self, v, c.name, failed, [=] { fetch_images(self, c, failed, then); });
   fetch(self, {c.image, c.name, failed, then}, effective_pull(c));
+}
+
+bool pulls_in_vain(const state& s) {
+  auto among = [&](const auto& all) {
+    return std::ranges::any_of(all, [&](const auto& one) { return one.image == *s.pulling; });
+  };
+  return s.pulling && !among(s.spec.init) && !among(s.spec.containers) && !among(s.spec.ephemeral)
+         && !among(s.spec.volumes);
 }
 
 void look_for_images(pointer self) {

@@ -72,6 +72,7 @@ struct state {
   std::size_t sandboxes_made = 0;        // being made, also for steps that were left
   bool observing = false;
   std::map<std::string, runtime::image> images; // looked for while the sandbox was being made
+  std::shared_ptr<const std::string> pulling;   // the image; its pull lasts while this is held
   std::map<std::string, std::string> words;     // termination messages by container id
   std::string told;                             // the status the API has from us
   revision told_at{};                           // with which version of the object
@@ -108,6 +109,8 @@ using image_failed = std::function<void(const std::string& image, waiting why)>;
 /// Those of the volumes that the container mounts, then its own, which `then` gets.
 void fetch_images(pointer self, const container& c, const image_failed& failed,
                   const std::function<void(runtime::image)>& then);
+/// Whether it waits for an image that the pod no longer names.
+bool pulls_in_vain(const state& s);
 /// While the sandbox is being made: the images that will be needed first.
 void look_for_images(pointer self);
 

@@ -65,9 +65,10 @@ result<void> start_runtime(const settings::node& with, container_runtime& to) {
     socket = to.own->socket();
   }
   auto unified = runtime::examine_machine().cgroups == runtime::cgroup_layout::unified;
-  to.driver = cri::make_driver({.socket = socket,
-                                .deadlines = {.request = with.runtime_timeout},
-                                .oom_kills_container = unified && !with.single_process_oom_kill});
+  to.driver = cri::make_driver(
+    {.socket = socket,
+     .deadlines = {.request = with.runtime_timeout, .pull_progress = with.image_progress},
+     .oom_kills_container = unified && !with.single_process_oom_kill});
   if (to.own) {
     to.preparing = std::jthread{[&to, with](const std::stop_token& stop) {
       bring_pause_image(stop, *to.own, *to.driver);

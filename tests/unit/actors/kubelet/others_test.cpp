@@ -51,6 +51,17 @@ TEST_CASE("kubelet: images come together, or one at a time where the node is tol
   }
 }
 
+TEST_CASE("kubelet: a pull may take hours, and keeps nobody waiting once its pod is gone") {
+  node n({.pull = 90min}, engine::pulls::one_by_one);
+  n.create("p", R"("containers":[{"name":"a","image":"x:1"}])");
+  n.world.advance(1min);
+  n.create("q", R"("containers":[{"name":"a","image":"y:1"}])");
+  n.api->remove_pod("p", 0, n.world.now());
+  n.world.advance(91min);
+  CHECK(n.phase("q") == "Running");
+  CHECK_FALSE(n.told("Failed"));
+}
+
 TEST_CASE("kubelet: a log that the runtime does not open anew gets its name back") {
   for (auto away : {false, true}) {
     CAPTURE(away);

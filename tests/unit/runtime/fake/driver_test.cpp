@@ -126,9 +126,9 @@ TEST_CASE("simulated runtime: images are there once pulled, and only what exists
   answer<runtime::image> before;
   f.driver->image_status("x", before);
   answer<std::string> nowhere;
-  f.driver->pull("nowhere", {}, nowhere);
+  f.driver->pull("nowhere", {}, nowhere, {});
   answer<std::string> pulled;
-  f.driver->pull("x", {}, pulled);
+  f.driver->pull("x", {}, pulled, {});
   f.time.advance(0s);
   CHECK(before.got->error().reason == reason::not_found);
   CHECK_FALSE(*nowhere.got);
