@@ -9,8 +9,8 @@ troupe_module(actors_kubelet_pod
 target_link_libraries(actors_kubelet_pod PRIVATE config_codec)
 
 troupe_module(kubelet_disks
-  SOURCES disks/resolve.cpp disks/use.cpp disks/reports.cpp
-  USES actors_kubelet_pod config_api_views)
+  SOURCES disks/resolve.cpp disks/use.cpp disks/reports.cpp disks/overruns.cpp
+  USES actors_kubelet_pod config_api_views runtime_disks)
 
 # The shells and the machine's driver.
 troupe_module(actors_kubelet

@@ -7,7 +7,8 @@ namespace {
 /// counters; values of names with _seconds are given in nanoseconds.
 class exposition {
 public:
-  explicit exposition(instant at) : stamp_(std::to_string(at.time_since_epoch() / 1ms)) {}
+  exposition() = default; // without times
+  explicit exposition(instant at) : stamp_(' ' + std::to_string(at.time_since_epoch() / 1ms)) {}
 
   void add(const std::string& name, const std::string& labels, std::uint64_t value) {
     constexpr std::uint64_t billion = 1'000'000'000;
@@ -16,7 +17,7 @@ public:
                   : std::to_string(value / billion) + '.'
                       + std::to_string(billion + value % billion).substr(1);
     families_[name] +=
-      name + (labels.empty() ? "" : '{' + labels + '}') + ' ' + text + ' ' + stamp_ + '\n';
+      name + (labels.empty() ? "" : '{' + labels + '}') + ' ' + text + stamp_ + '\n';
   }
 
   std::string text() const {
@@ -107,6 +108,25 @@ std::string resource_page(const reading& r) {
       add("container", c, labelled({{"container", c.name}, {"namespace", p.ns}, {"pod", p.name}}));
   }
   out.add("resource_scrape_error", {}, r.complete() ? 0 : 1);
+  return out.text();
+}
+
+std::string volume_metrics(const disks::claim_uses& all) {
+  exposition out;
+  for (const auto& u : all) {
+    if (!u.of.bound)
+      continue;
+    auto labels = labelled({{"namespace", u.of.ns}, {"persistentvolumeclaim", u.of.name}});
+    auto add = [&](const std::string& name, std::int64_t value) {
+      out.add("kubelet_volume_stats_" + name, labels, static_cast<std::uint64_t>(value));
+    };
+    add("capacity_bytes", u.of.size);
+    add("available_bytes", u.available());
+    add("used_bytes", u.bytes);
+    add("inodes", u.inodes + u.free_inodes);
+    add("inodes_free", u.free_inodes);
+    add("inodes_used", u.inodes);
+  }
   return out.text();
 }
 

@@ -110,8 +110,12 @@ void begin_reading(meter_ptr self) {
       if (!found)
         return end_reading(self, found.error());
       const auto& with = self->state.with;
-      auto work = [pods = std::move(found->all), node = with.node, host = with.host, how] {
-        return measure(pods, *node, *host, how);
+      auto work = [pods = std::move(found->all), node = with.node, host = with.host,
+                   claims = with.claims, how] {
+        auto out = measure(pods, *node, *host, how);
+        if (out && claims && how == detail::all)
+          out->claims = claims->uses();
+        return out;
       };
       kernel::run(*self, *with.files, std::move(work), step_deadline)
         .then([self, how](result<reading> r) { ask_runtime(self, std::move(r), how); });

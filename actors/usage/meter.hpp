@@ -5,6 +5,7 @@
 #include "actors/kernel/links/links.hpp"
 #include "actors/kubelet/server/server.hpp"
 #include "actors/usage/protocol.hpp"
+#include "runtime/disks/driver.hpp"
 #include "runtime/host/machine.hpp"
 
 namespace troupe::usage {
@@ -20,6 +21,7 @@ struct meter_dependencies {
   std::shared_ptr<const kubelet::node_facts> node;
   std::shared_ptr<runtime::host> host;
   std::shared_ptr<kernel::blocking_pool> files;
+  std::shared_ptr<const disks::driver> claims{}; // null: the node keeps none
 };
 
 meter_actor spawn_meter(const kernel::place& at, meter_dependencies with);

@@ -11,5 +11,7 @@ std::string summary_page(const reading& r);
 std::string resource_page(const reading& r);
 /// /metrics/cadvisor: likewise, under the names and labels that dashboards ask for.
 std::string cadvisor_page(const reading& r);
+/// kubelet_volume_stats_*, for /metrics: of the claims that are bound.
+std::string volume_metrics(const disks::claim_uses& all);
 
 } // namespace troupe::usage

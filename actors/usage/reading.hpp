@@ -3,6 +3,7 @@
 
 #include "config/api/object.hpp"
 #include "runtime/base/types.hpp"
+#include "runtime/disks/usage.hpp"
 #include "runtime/usage/counters.hpp"
 
 #include <deque>
@@ -46,6 +47,7 @@ struct reading {
   std::uint32_t cpus = 0;
   disk_reading disk;
   std::vector<pod_reading> pods;
+  disks::claim_uses claims{}; // as they were last measured
 
   /// Every container was read.
   bool complete() const;

@@ -48,6 +48,23 @@ json disk_of(const disk_reading& d, std::uint64_t used, const std::string& time)
           {"usedBytes", used}, {"inodes", d.inodes},       {"inodesFree", d.inodes_available}};
 }
 
+/// By the uid of the pod.
+std::map<std::string, json> volumes_of(const disks::claim_uses& all) {
+  std::map<std::string, json> out;
+  for (const auto& u : all)
+    for (const auto& [uid, name] : u.pods)
+      out[uid].push_back({{"name", name},
+                          {"pvcRef", {{"name", u.of.name}, {"namespace", u.of.ns}}},
+                          {"time", api::format_time(u.at)},
+                          {"capacityBytes", u.of.size},
+                          {"availableBytes", u.available()},
+                          {"usedBytes", u.bytes},
+                          {"inodes", u.inodes + u.free_inodes},
+                          {"inodesFree", u.free_inodes},
+                          {"inodesUsed", u.inodes}});
+  return out;
+}
+
 } // namespace
 
 std::string summary_page(const reading& r) {
@@ -58,9 +75,12 @@ std::string summary_page(const reading& r) {
     out["node"]["fs"] = disk_of(r.disk, r.disk.bytes - r.disk.available, time);
     out["node"]["fs"]["inodesUsed"] = r.disk.inodes - r.disk.inodes_available;
   }
+  auto volumes = volumes_of(r.claims);
   for (const auto& p : r.pods) {
     auto& pod = out["pods"].emplace_back(stats_of(p, time));
     pod["podRef"] = {{"name", p.name}, {"namespace", p.ns}, {"uid", p.id}};
+    if (auto own = volumes.extract(p.id))
+      pod["volume"] = std::move(own.mapped());
     pod["containers"] = json::array();
     for (const auto& c : p.containers) {
       auto& container = pod["containers"].emplace_back(stats_of(c, time));

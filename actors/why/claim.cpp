@@ -126,6 +126,23 @@ std::optional<finding> claim_unbound(const facts& f, const json& o) {
   return out;
 }
 
+std::optional<finding> claim_outgrown(const facts& f, const json& o) {
+  constexpr duration current_for = 15min; // its node repeats the event every 10 minutes
+  const auto* last = event_of(f, o, {"ClaimOverSize", "ClaimFull", "ClaimWithinSize"});
+  if (last == nullptr || text(*last, {"reason"}) == "ClaimWithinSize"
+      || f.now - time_of_event(*last).value_or(instant{}) > current_for)
+    return std::nullopt;
+  auto size = text(o, {"status", "capacity", "storage"});
+  return finding{.says = text(*last, {"reason"}) == "ClaimFull"
+                           ? "is full: writes beyond its " + size + " fail"
+                           : "uses more than its " + size + " and can fill its node's disk",
+                 .evidence = {told(f, *last)},
+                 .change = {"delete data in it",
+                            "or raise its size: kubectl patch pvc " + name_of(o) + " -n "
+                              + namespace_of(o)
+                              + R"( -p '{"spec":{"resources":{"requests":{"storage":"SIZE"}}}}')"}};
+}
+
 std::optional<finding> claim_bound(const facts& f, const json& o) {
   if (phase_of(o) != "Bound")
     return std::nullopt;

@@ -164,6 +164,8 @@ constexpr std::array rows{
   situation{subject::claim, "claim-waits-for-pod", "its class waits for the first pod", "",
             claim_waits_for_pod},
   situation{subject::claim, "claim-unbound", "nobody makes or binds a volume", "", claim_unbound},
+  situation{subject::claim, "claim-outgrown", "its node says that it is full or over its size", "",
+            claim_outgrown},
   situation{subject::claim, "claim-bound", "it has its volume", "", claim_bound, state},
   situation{subject::volume, "volume-in-use", "it is deleted, and a claim has it", "",
             volume_in_use},

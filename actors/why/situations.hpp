@@ -80,8 +80,8 @@ tells service_external, service_by_hand, service_selects_nothing, service_port_n
 tells namespace_finalizers, namespace_failure, namespace_empties, namespace_held, namespace_closing,
   namespace_active;
 // claim.cpp
-tells claim_in_use, claim_lost, claim_class, claim_waits_for_pod, claim_unbound, claim_bound,
-  volume_in_use, volume_released, volume_state;
+tells claim_in_use, claim_lost, claim_class, claim_waits_for_pod, claim_unbound, claim_outgrown,
+  claim_bound, volume_in_use, volume_released, volume_state;
 // node.cpp
 tells node_never_spoke, node_silent, node_unfit, node_not_ready, node_pressure, node_has_problem,
   node_cordoned, node_tainted, node_ready;

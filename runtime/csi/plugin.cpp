@@ -1,8 +1,13 @@
 #include "runtime/csi/plugin.hpp"
 
+#include "config/pki/key.hpp"
 #include "csi.grpc.pb.h"
 #include "registration.grpc.pb.h"
 #include "runtime/cri/client.hpp"
+#include "runtime/csi/refusals.hpp"
+
+#include <google/protobuf/io/coded_stream.h>
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
 #include <algorithm>
 
@@ -17,21 +22,54 @@ constexpr duration work_limit = 2min;
 constexpr duration greeting_limit = 10s;
 
 template <class Stub, class Request, class Response>
-result<Response> ask(const std::string& socket, std::string_view name,
-                     grpc::Status (Stub::*method)(grpc::ClientContext*, const Request&, Response*),
-                     const Request& request = {}, duration limit = greeting_limit) {
+using method_of = grpc::Status (Stub::*)(grpc::ClientContext*, const Request&, Response*);
+
+template <class Stub, class Request, class Response>
+grpc::Status send(const std::string& socket, method_of<Stub, Request, Response> method,
+                  const Request& request, duration limit, Response& answer) {
   Stub stub(cri::connect(socket));
   grpc::ClientContext context;
   context.set_deadline(cri::deadline_in(limit));
+  return (stub.*method)(&context, request, &answer);
+}
+
+template <class Stub, class Request, class Response>
+result<Response> ask(const std::string& socket, std::string_view name,
+                     method_of<Stub, Request, Response> method, const Request& request = {}) {
   Response out;
-  if (auto status = (stub.*method)(&context, request, &out); !status.ok())
+  if (auto status = send(socket, method, request, greeting_limit, out); !status.ok())
     return cri::failure_of(status, name);
   return out;
 }
 
+std::string digest_of(const google::protobuf::MessageLite& request) {
+  std::string bytes;
+  {
+    google::protobuf::io::StringOutputStream to(&bytes);
+    google::protobuf::io::CodedOutputStream coded(&to);
+    coded.SetSerializationDeterministic(true); // its maps
+    request.SerializeToCodedStream(&coded);
+  }
+  return pki::sha256_hex(bytes);
+}
+
+/// Tokens are new in each request, which does not make it another.
+std::string digest_of(wire::NodePublishVolumeRequest request) {
+  const std::string tokens = "csi.storage.k8s.io/serviceAccount.tokens";
+  request.mutable_secrets()->erase(tokens);
+  request.mutable_volume_context()->erase(tokens);
+  return digest_of(static_cast<const google::protobuf::MessageLite&>(request));
+}
+
+/// `target`: see refusals::question.
 template <class Method, class Request>
-result<void> order(const plugin& by, std::string_view name, Method method, const Request& request) {
-  CHECK_RETURN(ask(by.socket, name, method, request, work_limit));
+result<void> order(const plugin& by, call what, std::string_view name, Method method,
+                   const Request& request, const std::string& target = {}) {
+  refusals::question q{request.volume_id(), target, what, digest_of(request)};
+  CHECK_RETURN(by.refused->allow(q));
+  wire::Nothing answer;
+  if (auto status = send(by.socket, method, request, work_limit, answer); !status.ok())
+    return by.refused->note(q, status.error_code(), cri::failure_of(status, name));
   return {};
 }
 
@@ -78,6 +116,7 @@ result<plugin> examine(const pluginregistration::PluginInfo& info, const std::st
                      + "\": this node takes CSI drivers of version 1 only"};
   plugin out;
   out.name = info.name();
+  out.refused = std::make_shared<refusals>();
   out.socket = info.endpoint().empty() ? socket : info.endpoint();
   OR_RETURN(auto node, ask(out.socket, "NodeGetInfo", &node_stub::NodeGetInfo));
   out.node_id = node.node_id();
@@ -114,7 +153,7 @@ result<void> stage(const plugin& by, const volume& v, const places& at) {
   auto request = request_for<wire::NodeStageVolumeRequest>(by, v, at, v.stage_secrets);
   request.mutable_publish_context()->insert(v.attachment.begin(), v.attachment.end());
   request.mutable_volume_context()->insert(v.attributes.begin(), v.attributes.end());
-  return order(by, "NodeStageVolume", &node_stub::NodeStageVolume, request);
+  return order(by, call::stage, "NodeStageVolume", &node_stub::NodeStageVolume, request);
 }
 
 result<void> publish(const plugin& by, const volume& v, const places& at) {
@@ -125,28 +164,34 @@ result<void> publish(const plugin& by, const volume& v, const places& at) {
   request.mutable_volume_context()->insert(v.attributes.begin(), v.attributes.end());
   for (const auto& [key, value] : v.of_pod) // over what a pod may have claimed to be
     (*request.mutable_volume_context())[key] = value;
-  return order(by, "NodePublishVolume", &node_stub::NodePublishVolume, request);
+  return order(by, call::publish, "NodePublishVolume", &node_stub::NodePublishVolume, request,
+               at.target);
 }
 
 result<void> expand(const plugin& by, const volume& v, const places& at, std::int64_t bytes) {
   auto request = request_for<wire::NodeExpandVolumeRequest>(by, v, at, v.expand_secrets);
   request.set_volume_path(at.target);
   request.mutable_capacity_range()->set_required_bytes(bytes);
-  return order(by, "NodeExpandVolume", &node_stub::NodeExpandVolume, request);
+  return order(by, call::expand, "NodeExpandVolume", &node_stub::NodeExpandVolume, request);
 }
 
 result<void> unpublish(const plugin& by, const std::string& handle, const places& at) {
   wire::NodeUnpublishVolumeRequest request;
   request.set_volume_id(handle);
   request.set_target_path(at.target);
-  return order(by, "NodeUnpublishVolume", &node_stub::NodeUnpublishVolume, request);
+  return order(by, call::unpublish, "NodeUnpublishVolume", &node_stub::NodeUnpublishVolume, request,
+               at.target);
 }
 
 result<void> unstage(const plugin& by, const std::string& handle, const places& at) {
   wire::NodeUnstageVolumeRequest request;
   request.set_volume_id(handle);
   request.set_staging_target_path(at.staging);
-  return order(by, "NodeUnstageVolume", &node_stub::NodeUnstageVolume, request);
+  return order(by, call::unstage, "NodeUnstageVolume", &node_stub::NodeUnstageVolume, request);
+}
+
+void forget_refusals(const plugin& by, const std::string& handle, const std::string& target) {
+  by.refused->forget(handle, target);
 }
 
 } // namespace troupe::csi

@@ -1,16 +1,20 @@
 // The node half of a CSI driver, over its socket. Every call blocks, for at most two minutes, may
-// be repeated, and fails with the driver's own words.
+// be repeated, and fails with the driver's own words. What the specification forbids to repeat
+// fails with invalid, and the driver is not asked again (refusals.hpp).
 #pragma once
 
 #include "config/base/result.hpp"
 
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
 namespace troupe::csi {
 
 using words = std::map<std::string, std::string, std::less<>>;
+
+class refusals;
 
 /// A driver as it introduced itself.
 struct plugin {
@@ -23,6 +27,7 @@ struct plugin {
   bool expands = false;
   bool counts_writers = false; // tells ReadWriteOncePod from ReadWriteOnce
   bool sets_group = false;     // sees to fsGroup itself
+  std::shared_ptr<refusals> refused{}; // since it registered; never null after greet()
   bool operator==(const plugin&) const = default;
 };
 
@@ -57,5 +62,7 @@ result<void> publish(const plugin& by, const volume& v, const places& at);
 result<void> expand(const plugin& by, const volume& v, const places& at, std::int64_t bytes);
 result<void> unpublish(const plugin& by, const std::string& handle, const places& at);
 result<void> unstage(const plugin& by, const std::string& handle, const places& at);
+/// The volume has left that target (empty: this node): what was refused there may be asked again.
+void forget_refusals(const plugin& by, const std::string& handle, const std::string& target);
 
 } // namespace troupe::csi

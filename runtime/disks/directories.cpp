@@ -1,4 +1,5 @@
 #include "runtime/disks/parts.hpp"
+#include "runtime/disks/quota.hpp"
 #include "runtime/host/files.hpp"
 #include "runtime/host/volumes.hpp"
 
@@ -79,6 +80,7 @@ result<void> delete_directory(const std::string& root, const std::string& name) 
   if (type_at(place) == fs::file_type::directory
       && type_at(place + mark) == fs::file_type::regular) {
     CHECK_RETURN(runtime::remove_directory(place + "/data"));
+    CHECK_RETURN(limit_project(place, 0));
     unlink((place + mark).c_str());
   }
   if (rmdir(place.c_str()) != 0)

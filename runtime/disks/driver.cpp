@@ -1,13 +1,13 @@
 #include "runtime/disks/driver.hpp"
 
-#include "config/pki/key.hpp"
 #include "runtime/csi/registry.hpp"
-#include "runtime/disks/ledger.hpp"
+#include "runtime/disks/layout.hpp"
 #include "runtime/disks/parts.hpp"
+#include "runtime/disks/quota.hpp"
+#include "runtime/disks/survey.hpp"
 #include "runtime/host/volumes.hpp"
 
 #include <filesystem>
-#include <unistd.h>
 
 namespace troupe::disks {
 namespace {
@@ -24,44 +24,49 @@ std::string root_for(const std::string& data_dir) {
   return fs::equivalent(own, usual, error) ? usual : fs::absolute(own, error).string();
 }
 
-/// Removes the place of a mount and `above` directories over it, as far as they are empty.
-result<void> remove_place(fs::path place, int above) {
-  if (rmdir(place.c_str()) != 0 && errno == EBUSY)
-    return failure{reason::conflict, place.string() + " is still mounted"};
-  for (; above > 0; --above) {
-    place = place.parent_path();
-    rmdir(place.c_str());
-  }
-  return {};
+/// Goes on where the driver does not know the volume, or must not be asked again: if the kernel
+/// confirms that nothing is mounted.
+result<void> confirmed(const result<void>& undone, result<void> (*clear)(const holding&),
+                       const holding& h) {
+  if (undone || undone.error().reason == reason::not_found)
+    return clear(h);
+  return undone.error().reason == reason::invalid && clear(h) ? result<void>{} : undone;
 }
 
 class machine_disks final : public driver {
 public:
-  explicit machine_disks(const std::string& data_dir)
-      : data_dir_(data_dir)
+  machine_disks(const std::string& data_dir, const options& with)
+      : with_(with)
+      , data_dir_(data_dir)
       , root_(root_for(data_dir))
       , ledger_(data_dir + "/mounts")
-      , registry_(root_ + "/plugins_registry") {}
+      , registry_(root_ + "/plugins_registry")
+      , survey_(data_dir, with, ledger_) {}
 
   result<std::string> mount(const std::string& pod, const disk& d) override {
-    auto h = holding_of(pod, d);
-    auto turn = turn_of(h.handle);
+    auto turn = turn_of(d.what.handle);
     std::lock_guard alone(*turn);
-    for (const auto& earlier : ledger_.of(pod))
-      if (earlier.name == d.name && earlier.same_volume(h))
-        h = earlier;
-      else if (earlier.name == d.name)
-        return failure{reason::conflict, "the pod began with the volume " + earlier.handle
-                                           + ": delete the pod to give it another"};
+    OR_RETURN(auto h, holding_for(pod, d));
     CHECK_RETURN(d.from == source::csi ? publish(d, h) : reach(d, h));
     if (!h.owned) {
-      CHECK_RETURN(give_to_group(h.at.target, d.what.group, d.owned));
+      CHECK_RETURN(give_to_group(h.at.target, d));
     }
     if (!h.mounted) {
       h.owned = h.mounted = true;
       CHECK_RETURN(ledger_.put(h));
+      survey_.touch(h.handle);
     }
     return h.at.target;
+  }
+
+  result<void> grow(const std::string& pod, const disk& d) override {
+    auto turn = turn_of(d.what.handle);
+    std::lock_guard alone(*turn);
+    OR_RETURN(auto h, holding_for(pod, d));
+    OR_RETURN(auto by, registry_.find(h.driver_name));
+    if (!h.mounted)
+      return failure{reason::conflict, "it is not mounted"};
+    return by.expands ? csi::expand(by, d.what, h.at, d.grow_to) : result<void>{};
   }
 
   result<void> release(const std::string& pod) override {
@@ -73,6 +78,7 @@ public:
     for (const auto& h : all) {
       auto turn = turn_of(h.handle);
       std::lock_guard alone(*turn);
+      survey_.touch(h.handle);
       if (auto done = undo(h))
         ledger_.drop(h);
       else
@@ -93,9 +99,11 @@ public:
 
   std::vector<csi::plugin> plugins() override { return registry_.look(); }
 
-private:
-  static constexpr int pod_levels = 4; // UID/volumes/KIND/NAME
+  void follow(const std::vector<local_claim>& all) override { survey_.follow(all); }
+  void measure(urgency how) override { survey_.measure(how); }
+  claim_uses uses() const override { return survey_.uses(); }
 
+private:
   /// One thing at a time is done to a volume.
   std::shared_ptr<std::mutex> turn_of(const std::string& handle) {
     std::lock_guard lock(mutex_);
@@ -103,78 +111,95 @@ private:
     return turns_.try_emplace(handle, std::make_shared<std::mutex>()).first->second;
   }
 
-  std::string target_of(const holding& h, const char* kind) const {
-    return root_ + "/pods/" + h.pod + "/volumes/kubernetes.io~" + kind + '/' + h.name + "/mount";
+  /// The one that the pod has, with the paths that it began with; else a new one without paths.
+  result<holding> holding_for(const std::string& pod, const disk& d) const {
+    auto out = holding_of(pod, d);
+    // An earlier version mounts NFS at its own path. It must not take this note for that mount.
+    if (d.from == source::nfs)
+      out.name += ".nfs";
+    for (const auto& earlier : ledger_.of(pod))
+      if (earlier.name == d.name || earlier.name == out.name) {
+        if (earlier.same_volume(out))
+          return earlier;
+        return failure{reason::conflict, "the pod began with the volume " + earlier.handle
+                                           + ": delete the pod to give it another"};
+      }
+    return out;
+  }
+
+  result<void> choose_places(const disk& d, holding& h, bool staged) {
+    if (!h.at.target.empty())
+      return {};
+    auto near = [&](const holding& other) { return other.pod == h.pod || other.same_volume(h); };
+    h.at = places_for(root_, h, d, staged, ledger_.where(near));
+    return ledger_.put(h);
   }
 
   result<void> reach(const disk& d, holding& h) {
     if (d.from == source::nfs) {
-      h.at.target = target_of(h, "nfs");
-      CHECK_RETURN(ledger_.put(h));
+      CHECK_RETURN(choose_places(d, h, false));
       return mount_nfs(d.what, h.at.target);
     }
     h.at.target = h.handle;
-    if (d.from == source::directory) {
-      OR_RETURN(h.at.target, open_directory(data_dir_ + "/volumes", h.handle, d.fresh));
+    if (d.from != source::directory)
+      return {};
+    OR_RETURN(h.at.target, open_directory(data_dir_ + "/volumes", h.handle, d.fresh));
+    if (h.mounted || !with_.enforce_size)
+      return {};
+    if (d.fresh) {
+      CHECK_RETURN(begin_project(place_above(h.at.target)));
     }
+    std::ignore = limit_project(place_above(h.at.target), d.size); // the survey reports failures
     return {};
   }
 
   result<void> publish(const disk& d, holding& h) {
     OR_RETURN(auto by, registry_.find(h.driver_name));
-    if (h.at.target.empty()) {
-      h.at.target = target_of(h, "csi");
-      if (by.stages && d.persistent)
-        h.at.staging = root_ + "/plugins/kubernetes.io/csi/" + by.name + '/'
-                       + pki::sha256_hex(h.handle) + "/globalmount";
-      h.owned = by.sets_group;
-      CHECK_RETURN(ledger_.put(h));
+    h.owned = h.owned || by.sets_group;
+    CHECK_RETURN(choose_places(d, h, by.stages && d.persistent));
+    if (!h.mounted) {
+      CHECK_RETURN(prepare_places(h, d, with_.node));
     }
-    std::error_code error; // the driver says so if it misses a directory
     if (!h.mounted && !h.at.staging.empty()) {
-      fs::create_directories(h.at.staging, error);
       CHECK_RETURN(csi::stage(by, d.what, h.at));
     }
-    if (!h.mounted || d.republish) {
-      fs::create_directories(fs::path(h.at.target).parent_path(), error);
-      CHECK_RETURN(csi::publish(by, d.what, h.at));
-    }
-    return d.grow_to > 0 && by.expands ? csi::expand(by, d.what, h.at, d.grow_to) : result<void>{};
+    return !h.mounted || d.republish ? csi::publish(by, d.what, h.at) : result<void>{};
   }
 
   result<void> undo(const holding& h) {
     if (h.from == source::nfs) {
       CHECK_RETURN(unmount_nfs(h.at.target));
-      return remove_place(h.at.target, pod_levels);
+      return clear_target(h);
     }
     if (h.from != source::csi)
       return {};
     OR_RETURN(auto by, registry_.find(h.driver_name));
-    // A volume that the driver does not know was never mounted, as the kernel then confirms.
-    auto unless_unknown = [](const result<void>& r) {
-      return r || r.error().reason == reason::not_found ? result<void>{} : r;
-    };
-    CHECK_RETURN(unless_unknown(csi::unpublish(by, h.handle, h.at)));
-    CHECK_RETURN(remove_place(h.at.target, pod_levels));
-    auto users = ledger_.where([&](const holding& other) { return other.same_volume(h); });
-    if (h.at.staging.empty() || users.size() > 1)
-      return {};
-    CHECK_RETURN(unless_unknown(csi::unstage(by, h.handle, h.at)));
-    return remove_place(h.at.staging, 1);
+    CHECK_RETURN(confirmed(csi::unpublish(by, h.handle, h.at), clear_target, h));
+    auto last =
+      ledger_.where([&](const holding& other) { return other.same_volume(h); }).size() < 2;
+    if (last && !h.at.staging.empty()) {
+      CHECK_RETURN(confirmed(csi::unstage(by, h.handle, h.at), clear_staging, h));
+    }
+    csi::forget_refusals(by, h.handle, h.at.target);
+    if (last)
+      csi::forget_refusals(by, h.handle, {});
+    return {};
   }
 
+  options with_;
   std::string data_dir_;
   std::string root_;
   ledger ledger_;
   csi::registry registry_;
+  survey survey_;
   std::mutex mutex_;
   std::map<std::string, std::shared_ptr<std::mutex>> turns_; // by handle
 };
 
 } // namespace
 
-std::shared_ptr<driver> make_driver(const std::string& data_dir) {
-  return std::make_shared<machine_disks>(data_dir);
+std::shared_ptr<driver> make_driver(const std::string& data_dir, const options& with) {
+  return std::make_shared<machine_disks>(data_dir, with);
 }
 
 } // namespace troupe::disks

@@ -10,7 +10,7 @@ namespace troupe::disks {
 
 struct holding {
   std::string pod;
-  std::string name;
+  std::string name; // of the volume in the pod; of NFS at Kubernetes' path, with ".nfs" behind it
   source from = source::path;
   std::string driver_name;
   std::string handle;

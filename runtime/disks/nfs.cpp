@@ -2,6 +2,7 @@
 #include "runtime/host/process.hpp"
 #include "runtime/host/volumes.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <sys/mount.h>
 
@@ -14,7 +15,8 @@ constexpr duration mount_limit = 2min;
 bool has_mount(const std::filesystem::path& at) {
   std::error_code error;
   auto above = std::filesystem::canonical(at.parent_path(), error);
-  return !error && !runtime::mounted_below(above).empty();
+  return !error
+         && std::ranges::count(runtime::mounted_below(above), (above / at.filename()).string()) > 0;
 }
 
 } // namespace

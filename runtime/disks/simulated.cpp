@@ -9,6 +9,7 @@ public:
     CHECK_RETURN(ledger_.put(holding_of(pod, d)));
     return "/simulated/" + d.what.handle;
   }
+  result<void> grow(const std::string&, const disk&) override { return {}; }
   result<void> release(const std::string& pod) override {
     for (const auto& h : ledger_.of(pod))
       ledger_.drop(h);
@@ -19,6 +20,9 @@ public:
     return ledger_.check_unused(name);
   }
   std::vector<csi::plugin> plugins() override { return {}; }
+  void follow(const std::vector<local_claim>&) override {}
+  void measure(urgency) override {}
+  claim_uses uses() const override { return {}; }
 
 private:
   ledger ledger_{""};

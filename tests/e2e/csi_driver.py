@@ -1,6 +1,7 @@
 """The node half of a CSI driver that keeps each volume as files in /store/HANDLE. It runs in a pod.
 
-It refuses calls that come out of order, and notes each in /store/calls."""
+It refuses calls that come out of order, and notes each in /store/calls.
+While /store/refuse.CALL names a status code, it answers that call so, and notes it in /store/refused."""
 import json
 import os
 import subprocess
@@ -62,7 +63,11 @@ def unpublish(asked: Any) -> None:
 
 def service(name: str, module: Any, **calls: Callable[[Any], Any]) -> Any:
     def handler(call: str) -> Any:
-        def serve(asked: Any, _: Any) -> bytes:
+        def serve(asked: Any, context: Any) -> bytes:
+            if os.path.exists(f"/store/refuse.{call}"):
+                with open(f"/store/refuse.{call}") as code, open("/store/refused", "a") as notes:
+                    notes.write(call + "\n")
+                    context.abort(grpc.StatusCode[code.read()], "the driver says no")
             answer = calls[call](asked)
             with open("/store/calls", "a") as notes:
                 notes.write(json.dumps({"call": call, "node": NODE, **MessageToDict(asked)}) + "\n")

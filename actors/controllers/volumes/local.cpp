@@ -28,6 +28,19 @@ std::string_view beyond_a_directory(const views::claim& c, const views::storage_
   return {};
 }
 
+control::create directory_class(const char* name, bool is_default) {
+  json body{{"apiVersion", "storage.k8s.io/v1"},
+            {"kind", "StorageClass"},
+            {"metadata", {{"name", name}}},
+            {"provisioner", local_volume::driver},
+            {"reclaimPolicy", "Delete"},
+            {"allowVolumeExpansion", true},
+            {"volumeBindingMode", "WaitForFirstConsumer"}};
+  if (is_default)
+    body["metadata"]["annotations"]["storageclass.kubernetes.io/is-default-class"] = "true";
+  return {.of = classes, .ns = {}, .name = name, .body = body.dump()};
+}
+
 } // namespace
 
 result<control::create> directory_volume(const views::claim& c, const views::storage_class& of) {
@@ -64,16 +77,25 @@ std::string default_class_of(const std::vector<views::storage_class>& all) {
 control::actions plan_local_class(const std::vector<views::storage_class>& all) {
   if (std::any_of(all.begin(), all.end(), [](const auto& c) { return c.meta.name == local_class; }))
     return {};
-  json body{{"apiVersion", "storage.k8s.io/v1"},
-            {"kind", "StorageClass"},
-            {"metadata", {{"name", local_class}}},
-            {"provisioner", local_volume::driver},
-            {"reclaimPolicy", "Delete"},
-            {"allowVolumeExpansion", true},
-            {"volumeBindingMode", "WaitForFirstConsumer"}};
-  if (default_class_of(all).empty())
-    body["metadata"]["annotations"]["storageclass.kubernetes.io/is-default-class"] = "true";
-  return {control::create{.of = classes, .ns = {}, .name = local_class, .body = body.dump()}};
+  return {directory_class(local_class, default_class_of(all).empty())};
+}
+
+bool wants_k3s_class(const std::vector<views::claim>& all_claims,
+                     const std::vector<views::volume>& all_volumes) {
+  auto waits = [](const views::claim& c) {
+    return c.storage_class == k3s_class && c.volume.empty() && !c.meta.deleted;
+  };
+  auto is_foreign = [](const views::volume& v) {
+    return v.storage_class == k3s_class && v.driver != local_volume::driver
+           && v.meta.annotations.contains(views::storage_note::provisioned_by);
+  };
+  return std::ranges::any_of(all_claims, waits) && std::ranges::none_of(all_volumes, is_foreign);
+}
+
+control::actions plan_k3s_class(duration wanted_for) {
+  if (wanted_for < k3s_class_after)
+    return {control::again{k3s_class_after - wanted_for}};
+  return {directory_class(k3s_class, false)};
 }
 
 } // namespace troupe::persistent

@@ -2,6 +2,7 @@
 #include "actors/controllers/volumes/binder.hpp"
 #include "actors/controllers/volumes/local.hpp"
 #include "actors/controllers/volumes/users.hpp"
+#include "config/api/peek.hpp"
 #include "config/api/views/volume_shelf.hpp"
 #include "config/settings/master.hpp"
 
@@ -162,6 +163,19 @@ private:
   std::map<std::string, std::string> confirmed_;        // by volume: the uid of one that is gone
 };
 
+/// `since`: from when on it has been wanted and missing.
+control::actions of_k3s_class(const cache& c, const control::moment& m,
+                              std::optional<instant>& since) {
+  if (c.get(classes, "", k3s_class) != nullptr
+      || !wants_k3s_class(c.views<views::claim>(claims, c.all(claims)),
+                          c.views<views::volume>(volumes, c.all(volumes)))) {
+    since.reset();
+    return {};
+  }
+  since = since.value_or(m.steady);
+  return plan_k3s_class(m.steady - *since);
+}
+
 } // namespace
 } // namespace troupe::persistent
 
@@ -189,10 +203,22 @@ registration local_class_controller(const dependencies&) {
   registration out;
   out.name = "local-storage-class";
   out.component = "local-storage-class-controller";
-  out.reads = {classes, of::namespaces}; // there are always some: it is planned at once
-  out.concerns = [](const cache&, const resource&, const api::object_ptr&, const api::object_ptr&,
-                    keys& due) { due.insert("class"); };
-  out.plan = [](const cache& c, const std::string&, const moment&) {
+  // There are always some namespaces: it is planned at once.
+  out.reads = {classes, of::namespaces, persistent::claims, persistent::volumes};
+  out.concerns = [](const cache&, const resource& of, const api::object_ptr& now,
+                    const api::object_ptr& before, keys& due) {
+    const auto& o = *(now ? now : before);
+    if (of == classes || of == of::namespaces)
+      due.insert("class");
+    auto its_class =
+      of == classes ? o.meta.name : api::peek_text(*o.body, {"spec", "storageClassName"});
+    if (its_class == persistent::k3s_class)
+      due.insert(persistent::k3s_class);
+  };
+  out.plan = [since = std::make_shared<std::optional<instant>>()](
+               const cache& c, const std::string& key, const moment& m) {
+    if (key == persistent::k3s_class)
+      return persistent::of_k3s_class(c, m, *since);
     return persistent::plan_local_class(c.views<views::storage_class>(classes, c.all(classes)));
   };
   return out;

@@ -89,6 +89,33 @@ result<disk_places> mount_each(disks::driver& driver, const std::string& uid,
   return out;
 }
 
+/// When the pod has its answer: a volume that does not grow keeps no pod from starting. The claim
+/// goes on waiting, so the pod's next request comes here again.
+void grow_each(mounter_ptr self, const api::object_ptr& pod, resolved_disks left) {
+  std::erase_if(left, [](const resolved_disk& one) { return !one.growing; });
+  if (left.empty())
+    return end_turn(self, pod->meta.uid);
+  auto one = std::move(left.back());
+  left.pop_back();
+  const auto& with = self->state.with;
+  auto job = [by = with.driver, uid = pod->meta.uid, d = one.disk] { return by->grow(uid, d); };
+  kernel::run(*self, *with.pool, job, disk_deadline)
+    .then([self, pod, one, left](const result<void>& r) {
+      const auto& node = self->state.with.node;
+      auto said = "MountVolume.NodeExpandVolume " + std::string{r ? "succeeded" : "failed"}
+                  + " for volume \"" + one.disk.volume + '"' + (r ? "" : " : " + r.error().message);
+      auto report = r ? grown_report(node, *one.growing, one.size)
+                      : not_grown_report(node, *one.growing, r.error().message, self->now());
+      if (!report)
+        return grow_each(self, pod, left);
+      self->tell(self->state.with.recorder,
+                 happened{"Pod", pod->meta.ns, pod->meta.name, pod->meta.uid, "", !r,
+                          r ? "FileSystemResizeSuccessful" : "VolumeResizeFailed", said});
+      call_all(self, {*report},
+               [self, pod, left](const result<void>&) { grow_each(self, pod, left); });
+    });
+}
+
 void mount_resolved(mounter_ptr self, const errand_ptr& e, const resolved_disks& all) {
   const auto& with = self->state.with;
   auto job = [by = with.driver, uid = e->of->meta.uid, all] { return mount_each(*by, uid, all); };
@@ -100,11 +127,12 @@ void mount_resolved(mounter_ptr self, const errand_ptr& e, const resolved_disks&
       for (const auto& one : all)
         if (one.disk.fresh)
           reports.push_back(
-            made_report(self->state.with.node, one.volume, places->at(one.disk.name).path));
-        else if (one.grown)
-          reports.push_back(*one.grown);
-      call_all(self, std::move(reports), [self, e, places](const result<void>& r) {
-        r ? conclude(self, e, volumes_mounted{*places}) : conclude(self, e, r.error());
+            made_report(self->state.with.node, one.disk.volume, places->at(one.disk.name).path));
+      call_all(self, std::move(reports), [self, e, all, places](const result<void>& r) {
+        if (!r)
+          return conclude(self, e, r.error());
+        e->asker.answer(volumes_mounted{*places});
+        grow_each(self, e->of, all);
       });
     });
 }

@@ -11,9 +11,20 @@ namespace {
 using nlohmann::json;
 
 constexpr const char* node_ids = "csi.volume.kubernetes.io/nodeid";
+constexpr const char* resize_error = "NodeResizeError";
 
 api::request status_report(const std::string& node, const about& of, const json& status) {
   return patch_request(node_user(node), of, "status", json{{"status", status}}.dump());
+}
+
+/// Null: there are no others.
+json conditions_without(const api::object& claim, const std::set<std::string>& types) {
+  json out;
+  auto status = json::parse(*claim.body)["status"];
+  for (const auto& condition : status["conditions"])
+    if (!types.contains(condition.value("type", "")))
+      out.push_back(condition);
+  return out;
 }
 
 json listing_of(const std::vector<csi::plugin>& all) {
@@ -67,23 +78,39 @@ api::request removed_report(const views::volume& v) {
                        {{"reason", local_volume::removed}});
 }
 
-std::optional<api::request> grown_report(const std::string& node, const api::object& claim,
-                                         const views::volume& v) {
-  auto before = json::parse(*claim.body)["status"];
-  auto stage = before["allocatedResourceStatuses"]["storage"];
+bool awaits_growth(const api::object& claim) {
+  auto status = json::parse(*claim.body)["status"];
+  auto stage = status["allocatedResourceStatuses"]["storage"];
   auto due = stage == "NodeResizePending" || stage == "NodeResizeInProgress";
-  json others;
-  for (auto& condition : before["conditions"])
-    if (condition["type"] == "FileSystemResizePending")
-      due = true;
-    else if (condition["type"] != "Resizing" && condition["type"] != "NodeResizeError")
-      others.push_back(condition);
-  if (!due)
-    return std::nullopt;
+  for (auto& condition : status["conditions"])
+    due = due || condition["type"] == "FileSystemResizePending";
+  return due;
+}
+
+api::request grown_report(const std::string& node, const api::object& claim,
+                          const std::string& size) {
+  auto others = conditions_without(claim, {"FileSystemResizePending", "Resizing", resize_error});
   return status_report(node, {"", "persistentvolumeclaims", claim.meta.ns, claim.meta.name},
-                       {{"capacity", {{"storage", v.size}}},
+                       {{"capacity", {{"storage", size}}},
                         {"conditions", others},
                         {"allocatedResourceStatuses", nullptr}});
+}
+
+std::optional<api::request> not_grown_report(const std::string& node, const api::object& claim,
+                                             const std::string& why, instant now) {
+  // A driver's words may be of any length, and need not be UTF-8.
+  auto message =
+    json::parse(json(why.substr(0, 1024)).dump(-1, ' ', false, json::error_handler_t::replace));
+  for (auto& condition : conditions_without(claim, {}))
+    if (condition["type"] == resize_error && condition["message"] == message)
+      return std::nullopt;
+  auto conditions = conditions_without(claim, {resize_error});
+  conditions.push_back({{"type", resize_error},
+                        {"status", "True"},
+                        {"lastTransitionTime", api::format_time(now)},
+                        {"message", message}});
+  return status_report(node, {"", "persistentvolumeclaims", claim.meta.ns, claim.meta.name},
+                       {{"conditions", conditions}});
 }
 
 std::vector<api::request> plugin_reports(const api::object& node, const api::object* listed,

@@ -16,9 +16,14 @@ api::request made_report(const std::string& node, const std::string& volume,
 bool is_doomed(const views::volume& v, const std::string& node);
 api::request removed_report(const views::volume& v);
 
-/// That a claim has its volume's size; nothing unless its driver's resizer waits for the node.
-std::optional<api::request> grown_report(const std::string& node, const api::object& claim,
-                                         const views::volume& v);
+/// Whether its driver's resizer waits for the node.
+bool awaits_growth(const api::object& claim);
+/// That a claim has this size now.
+api::request grown_report(const std::string& node, const api::object& claim,
+                          const std::string& size);
+/// That it has not, as the condition NodeResizeError; nothing where the claim says so already.
+std::optional<api::request> not_grown_report(const std::string& node, const api::object& claim,
+                                             const std::string& why, instant now);
 
 /// The drivers' ids and topology on the Node, and its CSINode; in this order. `listed`: the CSINode
 /// as it is, null if there is none. Empty: all is told.

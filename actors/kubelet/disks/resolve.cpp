@@ -39,6 +39,14 @@ void take_nfs(std::string_view nfs, disks::disk& to) {
   to.what.read_only = to.what.read_only || peek_text(nfs, {"readOnly"}) == "true";
 }
 
+/// Of the first container that mounts the volume; -1: its image says.
+std::int64_t user_of(const pod& p, const volume& v) {
+  for (const auto& c : p.containers)
+    if (c.security.run_as_user && std::ranges::count(c.mounts, v.name, &volume_mount::name) > 0)
+      return *c.security.run_as_user;
+  return p.security.run_as_user.value_or(-1);
+}
+
 /// Where something is not learnt yet, it notes that and fails.
 class resolver {
 public:
@@ -72,6 +80,7 @@ private:
     auto& d = to.disk;
     d.name = v.name;
     d.what.mode = "ReadWriteOnce";
+    d.user = user_of(pod_, v);
     d.what.group = pod_.fs_group.value_or(-1);
     d.what.read_only = peek_text(v.json, {"readOnly"}) == "true";
     auto policy = peek_text(*object_.body, {"spec", "securityContext", "fsGroupChangePolicy"});
@@ -84,6 +93,9 @@ private:
     } else {
       CHECK_RETURN(take_claim(v, to));
     }
+    // Its files were made with that group, and their modes are what the application chose.
+    if (d.from == source::directory && policy.empty())
+      d.owned = disks::owning::if_group_differs;
     if (d.what.read_only || d.what.block)
       d.owned = disks::owning::never;
     if (d.what.block)
@@ -112,12 +124,14 @@ private:
     OR_RETURN(auto pv, views::volume::from(given));
     if (pv.holder.uid != claim.meta.uid)
       return unusable("its volume " + claim.volume + " is bound to another claim");
-    to.volume = pv.meta.name;
+    to.disk.volume = pv.meta.name;
     CHECK_RETURN(check_affinity(pv));
     CHECK_RETURN(take_volume(pv, api::peek_raw(*given.body, {"spec"}).value_or("{}"), to));
-    if (to.disk.from == source::csi && !to.disk.what.read_only)
-      to.grown = grown_report(pod_.node, *asked, pv);
-    to.disk.grow_to = to.grown ? pv.bytes : 0;
+    if (to.disk.from == source::csi && !to.disk.what.read_only && awaits_growth(*asked)) {
+      to.growing = *asked;
+      to.size = pv.size;
+      to.disk.grow_to = pv.bytes;
+    }
     return {};
   }
 
@@ -145,6 +159,7 @@ private:
     d.what.mount_options = list_at(spec, {"mountOptions"}).get<std::vector<std::string>>();
     if (!pv.home.empty()) {
       d.from = source::directory;
+      d.size = pv.bytes;
       d.fresh = pv.status_message.empty();
     } else if (auto csi = api::peek_raw(spec, {"csi"})) {
       return take_csi(*csi, &pv, d);
@@ -174,7 +189,7 @@ private:
     if (!driver && driver.error().reason != reason::not_found)
       return driver.error();
     auto wishes = driver ? api::peek_raw(*driver->body, {"spec"}).value_or("{}") : "{}";
-    CHECK_RETURN(follow_wishes(wishes, d));
+    CHECK_RETURN(follow_wishes(wishes, pv, d));
     if (pv != nullptr && peek_text(wishes, {"attachRequired"}) != "false") {
       CHECK_RETURN(take_attachment(*pv, d));
     }
@@ -185,13 +200,16 @@ private:
   }
 
   /// `wishes`: the spec of its CSIDriver.
-  result<void> follow_wishes(std::string_view wishes, disks::disk& d) const {
+  result<void> follow_wishes(std::string_view wishes, const views::volume* pv,
+                             disks::disk& d) const {
     std::string life = d.persistent ? "Persistent" : "Ephemeral";
     auto lives = list_at(wishes, {"volumeLifecycleModes"});
     if (lives.empty() ? !d.persistent : std::count(lives.begin(), lives.end(), json(life)) == 0)
       return cannot("volume mode \"" + life + "\" not supported by driver " + d.driver_name);
     auto groups = peek_text(wishes, {"fsGroupPolicy"});
-    auto own_file_system = !d.what.fs_type.empty() && d.what.mode.starts_with("ReadWriteOnce");
+    auto of_one_node = [](const std::string& mode) { return mode.starts_with("ReadWriteOnce"); };
+    auto own_file_system =
+      !d.what.fs_type.empty() && (pv == nullptr || std::ranges::any_of(pv->modes, of_one_node));
     if (groups == "None" || (groups != "File" && !own_file_system))
       d.owned = disks::owning::never;
     d.republish = peek_text(wishes, {"requiresRepublish"}) == "true";
@@ -266,7 +284,8 @@ resolution resolve(const api::object& pod, const learnt& known) {
 failure setup_failure(const resolved_disk& of, const failure& why) {
   return {.reason = why.reason,
           .message = "MountVolume.SetUp failed for volume \""
-                     + (of.volume.empty() ? of.disk.name : of.volume) + "\" : " + why.message};
+                     + (of.disk.volume.empty() ? of.disk.name : of.disk.volume)
+                     + "\" : " + why.message};
 }
 
 } // namespace troupe::kubelet::mounting

@@ -26,8 +26,8 @@ struct to_announce {
 struct resolved_disk {
   disks::disk disk;
   std::string path_type = "Directory";
-  std::string volume;                // its PersistentVolume; empty: none
-  std::optional<api::request> grown; // tells its claim, once it is mounted
+  std::optional<api::object> growing; // its claim, if that waits for the node to expand it
+  std::string size;                   // to this, as it is written
 };
 using resolved_disks = std::vector<resolved_disk>;
 

@@ -1,6 +1,7 @@
 #include "actors/kubelet/disks/upkeep.hpp"
 
 #include "actors/kubelet/disks/calls.hpp"
+#include "actors/kubelet/disks/overruns.hpp"
 #include "actors/kubelet/disks/reports.hpp"
 
 namespace troupe::kubelet::mounting {
@@ -21,6 +22,10 @@ struct upkeep_state {
   std::set<std::string> doomed; // volumes, as the informer has them
   std::set<std::string> due;    // of those, to be tried now
   std::set<std::string> removing;
+  std::map<std::string, disks::local_claim> claims; // by volume
+  bool claims_changed = false;                      // since the driver was told
+  bool measuring = false;
+  overruns sizes;
   bool looking = false;
   std::optional<plugin_list> told;
 };
@@ -67,10 +72,18 @@ void remove_due(upkeep_ptr self) {
 void learn_volumes(upkeep_ptr self, const client::informed::news& news) {
   auto& s = self->state;
   s.informed = news.upto;
-  if (news.whole)
+  if (news.whole) {
     s.doomed.clear();
+    s.claims.clear();
+  }
+  s.claims_changed = s.claims_changed || news.whole || !news.events.empty();
   for (const auto& e : news.events) {
     auto v = views::volume::from(*e.of);
+    if (e.what == api::event::kind::deleted || !v || v->holder.name.empty())
+      s.claims.erase(e.of->meta.name);
+    else
+      s.claims[v->meta.name] = {v->handle,     v->holder.ns, v->holder.name,
+                                v->holder.uid, v->bytes,     v->phase == "Bound"};
     if (e.what == api::event::kind::deleted || !v || !is_doomed(*v, s.with.node))
       s.doomed.erase(e.of->meta.name);
     else if (s.doomed.insert(v->meta.name).second)
@@ -111,6 +124,33 @@ void look_for_plugins(upkeep_ptr self) {
   });
 }
 
+void measure_claims(upkeep_ptr self) {
+  auto& s = self->state;
+  if (std::exchange(s.claims_changed, false)) {
+    std::vector<disks::local_claim> all;
+    all.reserve(s.claims.size());
+    for (const auto& [volume, claim] : s.claims)
+      all.push_back(claim);
+    s.with.driver->follow(all);
+  }
+  if (s.claims.empty() || std::exchange(s.measuring, true))
+    return;
+  auto job = [by = s.with.driver] {
+    by->measure(disks::urgency::routine);
+    return result<disks::claim_uses>{by->uses()};
+  };
+  kernel::run(*self, *s.with.pool, job, disk_deadline)
+    .then([self](const result<disks::claim_uses>& all) {
+      self->state.measuring = false;
+      if (!all)
+        return;
+      for (const auto& e : self->state.sizes.news(*all, self->monotonic()))
+        self->tell(self->state.with.recorder,
+                   happened{"PersistentVolumeClaim", e.about.ns, e.about.name, e.about.uid, "",
+                            e.warning, e.reason, e.message});
+    });
+}
+
 void keep_house(upkeep_ptr self) {
   auto& s = self->state;
   self->tell(s.volumes, client::inform{self, s.informed});
@@ -118,6 +158,7 @@ void keep_house(upkeep_ptr self) {
     s.due = s.doomed;
   remove_due(self);
   look_for_plugins(self);
+  measure_claims(self);
   self->after(client::inform_every, housekeeping{});
 }
 

@@ -1,5 +1,5 @@
-// What a node does for storage apart from any pod: it deletes the directories of deleted volumes,
-// and tells the API which CSI drivers it has.
+// What a node does for storage apart from any pod: it measures its directories, deletes those of
+// deleted volumes, and tells the API which CSI drivers it has.
 #pragma once
 
 #include "actors/kubelet/disks/mounter.hpp"

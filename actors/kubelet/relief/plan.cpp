@@ -68,7 +68,7 @@ std::optional<eviction> choose_victim(const shortage& lack, const std::vector<fo
   bool of_disk = lack.of == scarce::disk || lack.of == scarce::image_disk;
   auto used = [&](const footprint& f) -> std::int64_t {
     switch (lack.of) {
-    case scarce::disk: return f.bytes() - f.beside_images;
+    case scarce::disk: return f.bytes() - f.beside_images + f.beyond_claims;
     case scarce::inodes: return f.inodes;
     case scarce::pids: return f.threads;
     default: return f.beside_images; // also for its inodes, which are not counted
@@ -94,6 +94,12 @@ std::optional<eviction> choose_victim(const shortage& lack, const std::vector<fo
   if (lack.of != scarce::image_inodes)
     text += " The pod was using " + said(used(*first)) + ".";
   return eviction{first->who->meta.uid, text, lack.grace};
+}
+
+std::string blame_of(const disks::claim_use& filler, scarce of) {
+  auto files = of == scarce::inodes ? " It has " + std::to_string(filler.inodes) + " files." : "";
+  return disks::use_text(filler) + files
+         + " Evictions do not free that: delete data in it, or the claim.";
 }
 
 bool has_disk_limit(const pod& p) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/kubelet/node/pressure.hpp"
+#include "runtime/disks/usage.hpp"
 
 #include <set>
 
@@ -34,6 +35,7 @@ struct footprint {
   std::int64_t inodes = 0;                        // of logs and emptyDirs
   std::int64_t threads = 0;
   std::int64_t beside_images = 0; // of those bytes, where images have a file system of their own
+  std::int64_t beyond_claims = 0; // bytes by which its claims on this disk exceed their sizes
 
   std::int64_t bytes() const;
 };
@@ -41,6 +43,9 @@ struct footprint {
 /// First goes who uses more than it asked for (of the disk), of those the least important, of those
 /// who uses most. Static and critical pods stay.
 std::optional<eviction> choose_victim(const shortage& lack, const std::vector<footprint>& all);
+
+/// What evictions and events say of the claim that fills the disk.
+std::string blame_of(const disks::claim_use& filler, scarce of);
 
 /// Whether it has a limit of ephemeral-storage, or an emptyDir on the disk with a sizeLimit.
 bool has_disk_limit(const pod& p);

@@ -2,6 +2,7 @@
 
 #include "actors/kubelet/relief/measure.hpp"
 #include "config/api/peek.hpp"
+#include "runtime/host/tree_size.hpp"
 
 #include <future>
 
@@ -30,7 +31,7 @@ constexpr auto is_running = [](const auto& c) {
 
 void measure_files(footprint& f, const node_facts& node) {
   auto add = [&](std::int64_t& to, std::string path) {
-    auto size = measure_tree(std::move(path));
+    auto size = runtime::measure_tree(std::move(path));
     to += size.bytes;
     f.inodes += size.inodes;
   };
@@ -164,11 +165,39 @@ result<std::vector<footprint>> rounds::measure(const std::optional<shortage>& la
   return out;
 }
 
+/// Counts against each pod what its claims have beyond their sizes, so that the writer goes first.
+/// Answers what is said of the claim that fills the disk; empty: none does.
+std::string rounds::weigh_claims(const std::optional<shortage>& lack,
+                                 const runtime::machine_facts& machine, std::vector<footprint>& all,
+                                 round_outcome& to) {
+  if (!with_.claims || !lack || (lack->of != scarce::disk && lack->of != scarce::inodes))
+    return {};
+  with_.claims->measure(disks::urgency::pressed);
+  auto uses = with_.claims->uses();
+  std::map<std::string, std::int64_t> beyond; // by pod
+  for (const auto& u : uses)
+    for (const auto& [uid, name] : u.pods)
+      if (u.on_node_disk && u.bytes > u.of.size)
+        beyond[uid] += u.bytes - u.of.size;
+  for (auto& f : all)
+    f.beyond_claims = beyond[f.who->meta.uid];
+  auto inodes = lack->of == scarce::inodes;
+  const auto* filler = disks::filler_of(uses, inodes, inodes ? machine.inodes : machine.disk_bytes);
+  if (filler == nullptr)
+    return {};
+  to.blame = blame_of(*filler, lack->of);
+  if (std::exchange(blamed_, filler->of.directory) != filler->of.directory)
+    to.filler = filler->of;
+  return ' ' + to.blame;
+}
+
 result<void> rounds::evict(instant now, round_outcome& to) {
   OR_RETURN(auto machine, with_.host->facts());
   auto lack = shortage_of(
     {scarce::pids, scarce::disk, scarce::inodes, scarce::image_disk, scarce::image_inodes},
     with_.limits, machine, pressed_);
+  if (!lack)
+    blamed_.clear();
   for (auto& [uid, one] : pods_) {
     if (!one.evicted || one.cleared)
       continue;
@@ -183,8 +212,9 @@ result<void> rounds::evict(instant now, round_outcome& to) {
   for (const auto& one : all)
     if (auto over = over_limit(one))
       to.evictions.push_back(*over);
+  auto blame = weigh_claims(lack, machine, all, to);
   if (auto victim = lack && to.evictions.empty() ? choose_victim(*lack, all) : std::nullopt)
-    to.evictions.push_back(*victim);
+    to.evictions.emplace_back(*victim).message += blame;
   for (const auto& one : to.evictions) {
     pods_.at(one.uid).evicted = now;
     pods_.at(one.uid).grace = one.grace;

@@ -5,6 +5,7 @@
 #include "actors/kubelet/pod/make.hpp"
 #include "actors/kubelet/relief/plan.hpp"
 #include "runtime/base/driver.hpp"
+#include "runtime/disks/driver.hpp"
 
 namespace troupe::kubelet::relief {
 
@@ -17,12 +18,15 @@ struct round_settings {
   std::uint32_t images_high = 85; // percent of the disk; 100: no image is ever removed
   std::uint32_t images_low = 80;
   std::string sandbox_image;
+  std::shared_ptr<disks::driver> claims{}; // null: the node keeps none
 };
 
 struct round_outcome {
   std::vector<eviction> evictions;
   std::vector<std::string> removed; // images
   std::string trouble;              // why it could not do all; empty: it could
+  std::optional<disks::local_claim> filler{}; // a claim that is newly found to fill the disk
+  std::string blame{};                        // what is said of it
 };
 
 /// Used by one thread at a time.
@@ -39,6 +43,9 @@ private:
   result<void> collect_images(instant now, round_outcome& to);
   result<std::vector<footprint>> measure(const std::optional<shortage>& lack,
                                          const runtime::machine_facts& machine) const;
+  std::string weigh_claims(const std::optional<shortage>& lack,
+                           const runtime::machine_facts& machine, std::vector<footprint>& all,
+                           round_outcome& to);
   result<void> evict(instant now, round_outcome& to);
 
   struct tenant {
@@ -53,6 +60,7 @@ private:
   pressure pressed_;                   // when this round began
   image_book images_;
   std::optional<instant> images_seen_;
+  std::string blamed_; // the directory of the last filler, while the pressure lasts
 };
 
 } // namespace troupe::kubelet::relief

@@ -28,6 +28,15 @@ void tell_outcome(pointer self, const round_outcome& done) {
   };
   for (const auto& image : done.removed)
     say(false, "ImageRemoved", "Removed the unused image " + image + " to free disk space");
+  if (const auto& c = done.filler) {
+    auto text = "The disk of " + with.round.node->name + " is nearly full. " + done.blame;
+    say(true, "ClaimFillsDisk", text);
+    if (c->bound)
+      self->tell(
+        with.recorder,
+        happened{
+          "PersistentVolumeClaim", c->ns, c->name, c->uid, {}, true, "ClaimFillsDisk", text});
+  }
   for (const auto& one : done.evictions)
     self->tell(with.manager, evict_pod{one.uid, {"Evicted", one.message, one.grace, one.disrupts}});
   if (!done.trouble.empty())

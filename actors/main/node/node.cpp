@@ -30,6 +30,7 @@
 #include "actors/names/start.hpp"
 #include "actors/network/drivers.hpp"
 #include "actors/usage/meter.hpp"
+#include "actors/usage/pages.hpp"
 #include "config/base/finding.hpp"
 #include "config/pki/cluster.hpp"
 #include "config/pki/files.hpp"
@@ -220,7 +221,8 @@ result<void> node::start_https() {
   pages.push_back(chaos::agent_page(host_.process(), chaos_));
   auto metrics = [this, kept = certificates_, dns = dns_.server] {
     return renewal::metrics_of(kept->get()) + (dns ? dns->metrics() : "")
-           + checkup::metrics_of(checkup_.now());
+           + checkup::metrics_of(checkup_.now())
+           + usage::volume_metrics(kubelet_.volumes()->uses());
   };
   auto status = [this](nlohmann::json& to) { to["findings"] = checkup::as_json(checkup_.now()); };
   for (auto& p : process_pages(host_.process(), host_.archive(), status, metrics))
@@ -285,8 +287,9 @@ result<kernel::tree> node::kubelet_tree() {
     {.name = "server",
      .spawn = [serves](const kernel::place& at) { return kubelet::spawn_server(at, serves); },
      .slot = server_.slot()});
-  usage::meter_dependencies reads{parts.manager, parts.engine, parts.facts, kubelet_.machine(),
-                                  files_};
+  usage::meter_dependencies reads{parts.manager,      parts.engine, parts.facts,
+                                  kubelet_.machine(), files_,       kubelet_.volumes()};
+  checks_.push_back(kubelet_.claims_check());
   parts.tree.children.push_back(
     {.name = "meter",
      .spawn = [reads](const kernel::place& at) { return usage::spawn_meter(at, reads); },

@@ -32,8 +32,16 @@ node_kubelet::node_kubelet(const settings::node& with, const container_runtime& 
     , runtime_(on)
     , devices_(devices::make_broker(with.data_dir + "/kubelet/device-plugins",
                                     with.data_dir + "/devices.json"))
+    , disks_(with.runtime == settings::runtime_kind::simulated
+               ? disks::make_simulated()
+               : disks::make_driver(with.data_dir,
+                                    {with.name, with.enforce_claim_size, with.checkup_period}))
     , probes_(kernel::make_elastic_pool("probes", most_probes))
     , mounts_(kernel::make_elastic_pool("mounts", most_mounts)) {}
+
+checkup::check node_kubelet::claims_check() const {
+  return {"claims", [of = disks_] { return disks::findings_of(of->uses()); }};
+}
 
 result<void> node_kubelet::use_machine(kubelet::settings& k) {
   k.runtime_name = runtime_.is.name;
@@ -46,7 +54,6 @@ result<void> node_kubelet::use_machine(kubelet::settings& k) {
   }
   k.host = machine_ =
     runtime::make_host(with_.data_dir, with_.resolv_conf, place_of_pods(k, runtime_.is.images));
-  k.disk_driver = disks::make_driver(with_.data_dir);
   k.equip = [from = devices_](const api::object& of,
                               runtime::container_config& to) -> result<void> {
     OR_RETURN(auto pod, kubelet::read_pod(of));
@@ -66,7 +73,8 @@ void node_kubelet::tend_machine(const node_wishes& wishes, kubelet::assembled& p
                                              .boards = parts.boards,
                                              .images_high = with_.image_gc_high,
                                              .images_low = with_.image_gc_low,
-                                             .sandbox_image = with_.sandbox_image},
+                                             .sandbox_image = with_.sandbox_image,
+                                             .claims = disks_},
                                    .every = with_.status_update,
                                    .manager = parts.manager,
                                    .recorder = parts.recorder,
@@ -93,12 +101,12 @@ result<kubelet::assembled> node_kubelet::assemble(const kernel::process_ptr& pro
   OR_RETURN(k.machine, machine_->facts());
   k.probes = probes_;
   k.mounts = mounts_;
+  k.disk_driver = disks_;
   k.driver = driver_of(with_, runtime_);
   if (runtime_.driver) {
     CHECK_RETURN(use_machine(k));
   } else {
     k.host = runtime::make_simulated_host(k.machine);
-    k.disk_driver = disks::make_simulated();
     k.runtime_name = "simulated";
   }
   kernel::stable<kubelet::statics::keeper_actor> statics{process};

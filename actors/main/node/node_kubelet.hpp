@@ -20,6 +20,10 @@ public:
   result<kubelet::assembled> assemble(const kernel::process_ptr& process, node_wishes wishes);
   /// This machine, also under a simulated runtime. Null before assemble().
   std::shared_ptr<runtime::host> machine() const { return machine_; }
+  /// Its volumes; never null.
+  std::shared_ptr<disks::driver> volumes() const { return disks_; }
+  /// Finds claims that are over their size.
+  checkup::check claims_check() const;
 
 private:
   result<void> use_machine(kubelet::settings& k);
@@ -29,6 +33,7 @@ private:
   const container_runtime& runtime_;
   std::shared_ptr<runtime::host> machine_;
   std::shared_ptr<devices::broker> devices_;
+  std::shared_ptr<disks::driver> disks_;
   std::shared_ptr<kernel::blocking_pool> probes_;
   std::shared_ptr<kernel::blocking_pool> mounts_;
   std::shared_ptr<kernel::blocking_pool> relief_;

@@ -87,6 +87,30 @@ TEST_CASE("volumes: what the controllers make of claims, volumes and pods") {
   }
 }
 
+TEST_CASE("volumes: the class local-path comes for a claim that has waited, and replaces none") {
+  const json of_k3s{{"spec", {{"storageClassName", "local-path"}}}};
+  auto provisioner_after = [&](duration waited, const std::vector<json>& given) {
+    tests::world w;
+    for (const auto& o : given)
+      add(w, o);
+    incarnation it(control::local_class_controller);
+    CHECK(it.comes_to_rest(w));
+    CHECK_FALSE(w.perform(it.what.plan(it.known, "local-path", {.steady = instant{waited}})));
+    return w.has(persistent::classes, "", "local-path")
+             ? w.tree(persistent::classes, "", "local-path").value("provisioner", "")
+             : "";
+  };
+  auto claim = object_of("claim/c", of_k3s);
+  auto theirs = object_of("volume/v", of_k3s);
+  theirs["metadata"]["annotations"][views::storage_note::provisioned_by] = "example.com/theirs";
+  CHECK(provisioner_after(10s, {claim}) == "local.troupe.io");
+  CHECK(provisioner_after(9s, {claim}).empty());
+  CHECK(provisioner_after(1h, {object_of("claim/c")}).empty());
+  CHECK(provisioner_after(1h, {claim, theirs}).empty());
+  CHECK(provisioner_after(1h, {claim, object_of("class/local-path", {{"provisioner", "p"}})})
+        == "p");
+}
+
 /// A claim's volume names it, and is neither given up nor deleted.
 void check_bonds(const tests::world& w) {
   for (const auto& c : w.views<views::claim>(claims)) {

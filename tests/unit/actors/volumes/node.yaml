@@ -50,3 +50,19 @@
 - what: a pod names a driver that is not for that
   given: {pod/p: {spec: {volumes: [{name: d, csi: {driver: d}}]}}, driver/d: {}}
   refused: volume mode "Ephemeral" not supported by driver d
+- what: fsGroup applies to a file system that one node may have to itself, in whichever place that mode is
+  given: &typed {<<: *usual, driver/d: {spec: {attachRequired: false}},
+                 volume/v: {spec: {claimRef: *c, accessModes: [ReadOnlyMany, ReadWriteOnce], csi: &ext4 {driver: d, volumeHandle: h, fsType: ext4}}}}
+  disk: {owned: true}
+- what: and to one for a single pod
+  given: {<<: *typed, volume/v: {spec: {claimRef: *c, accessModes: [ReadWriteOncePod], csi: *ext4}}}
+  disk: {owned: true}
+- what: not to a shared one
+  given: &shared {<<: *typed, volume/v: {spec: {claimRef: *c, accessModes: [ReadWriteMany, ReadOnlyMany], csi: *ext4}}}
+  disk: {owned: false}
+- what: unless the driver says File
+  given: {<<: *shared, driver/d: {spec: {attachRequired: false, fsGroupPolicy: File}}}
+  disk: {owned: true}
+- what: and never where it says None
+  given: {<<: *typed, driver/d: {spec: {attachRequired: false, fsGroupPolicy: None}}}
+  disk: {owned: false}

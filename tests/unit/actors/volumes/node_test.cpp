@@ -123,7 +123,45 @@ TEST_CASE_FIXTURE(node_disk, "disks: a group is given once for a pod, and throug
   CHECK_FALSE(is_shared_after("q", disks::owning::always));
   CHECK_FALSE(is_shared_after("r", disks::owning::if_top_differs));
   CHECK(is_shared_after("s", disks::owning::always));
+  CHECK_FALSE(is_shared_after("t", disks::owning::if_group_differs));
   CHECK(untouched());
+}
+
+TEST_CASE_FIXTURE(node_disk, "disks: a directory that the pod's user has closed stays closed") {
+  fs::create_directory(data + "/db");
+  disk.what.group = getgid();
+  disk.owned = disks::owning::always;
+  auto mode_after = [&](const char* pod, std::int64_t user) {
+    fs::permissions(data + "/db", fs::perms::owner_all);
+    disk.user = user;
+    REQUIRE(driver->mount(pod, disk).has_value());
+    return fs::status(data + "/db").permissions();
+  };
+  CHECK(mode_after("q", getuid()) == fs::perms{0700});
+  CHECK(mode_after("r", getuid() + 1) == fs::perms{02770});
+}
+
+TEST_CASE_FIXTURE(node_disk,
+                  "disks: a directory is measured while a pod holds it, and once after") {
+  driver = disks::make_driver(root, {.node = "n1", .measure_every = 0s});
+  driver->follow({{"v", "a", "c", "uid-c", 1 << 20}, {"unmade", "a", "d", "uid-d", 1 << 20}});
+  auto inodes_are = [&](std::int64_t wanted) {
+    for (auto end = std::chrono::steady_clock::now() + 1min;
+         std::chrono::steady_clock::now() < end;)
+      if (driver->measure(disks::urgency::routine); driver->uses().at(0).inodes == wanted)
+        return true;
+    return false;
+  };
+  REQUIRE(inodes_are(3));
+  REQUIRE(driver->uses().size() == 1);
+  CHECK(driver->uses()[0].pods.at(0).first == "p");
+  std::ofstream(data + "/large") << std::string(2 << 20, 'x');
+  CHECK(driver->release("p").has_value());
+  REQUIRE(inodes_are(4));
+  CHECK(driver->uses()[0].fill() == disks::fill::over);
+  std::ofstream(data + "/unseen") << "";
+  driver->measure(disks::urgency::pressed);
+  CHECK(driver->uses()[0].inodes == 4);
 }
 
 } // namespace

@@ -83,6 +83,20 @@
       status: {phase: Pending}}, {kind: PersistentVolume, name: v1, spec: {accessModes: [ReadWriteOnce]}}]
   situation: claim-unbound
   says: [none that is free suits it, "free PersistentVolumes of its class: v1"]
+- rule: a claim is over its size
+  why: pvc/data
+  objects: [{kind: PersistentVolumeClaim, name: data, spec: {volumeName: v},
+      status: {phase: Bound, capacity: {storage: 1Mi}}},
+      {event: ClaimOverSize, about: PersistentVolumeClaim/data, message: it uses 9Mi, type: Warning}]
+  situation: claim-outgrown
+  says: [uses more than its 1Mi, it uses 9Mi, kubectl patch pvc data]
+- rule: a claim was over its size
+  why: pvc/data
+  objects: [{kind: PersistentVolumeClaim, name: data, spec: {volumeName: v}, status: {phase: Bound}},
+      {event: ClaimOverSize, about: PersistentVolumeClaim/data, type: Warning, ago: 60},
+      {event: ClaimWithinSize, about: PersistentVolumeClaim/data}]
+  situation: claim-bound
+  says: [is bound to volume v]
 - rule: a claim is bound
   why: pvc/data
   objects: [{kind: PersistentVolumeClaim, name: data, spec: {volumeName: v}, status: {phase: Bound}}]

@@ -3,6 +3,7 @@
 #include "actors/kubelet/relief/plan.hpp"
 #include "actors/kubelet/statics/mirror.hpp"
 #include "config/base/random.hpp"
+#include "runtime/host/tree_size.hpp"
 #include "tests/support/source_dir.hpp"
 
 #include <doctest/doctest.h>
@@ -154,8 +155,8 @@ TEST_CASE("eviction: beyond the request, then by priority, then by use; critical
 TEST_CASE("measure: this machine has threads, and a missing directory has nothing") {
   CHECK(
     std::ranges::any_of(relief::threads_by_group(), [](const auto& g) { return g.second > 0; }));
-  CHECK(relief::measure_tree(source_dir() + "/none").inodes == 0);
-  CHECK(relief::measure_tree(source_dir() + "/docs").inodes > 10);
+  CHECK(runtime::measure_tree(source_dir() + "/none").inodes == 0);
+  CHECK(runtime::measure_tree(source_dir() + "/docs").inodes > 10);
 }
 
 } // namespace
