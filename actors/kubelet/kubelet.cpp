@@ -26,6 +26,7 @@ std::shared_ptr<const node_facts> facts_of(const settings& with) {
   out->own_ports = with.own_ports;
   out->cluster_domain = with.cluster_domain;
   out->own_dns = with.machine.dns;
+  out->own_dns_now = with.own_dns;
   out->memory_bytes = with.machine.memory_bytes;
   out->allocatable = allocatable_of(with.node, with.machine);
   for (const auto& [page, bytes] : with.machine.huge_pages)

@@ -60,6 +60,7 @@ struct settings {
   runtime::machine_facts machine;                // what host->facts() said at the start
   std::shared_ptr<kernel::blocking_pool> files;  // 2 threads
   std::shared_ptr<kernel::blocking_pool> probes; // none may wait for another
+  std::function<runtime::dns_config()> own_dns;  // resolv.conf now; null: as in `machine`
   std::shared_ptr<board<std::string>> network;   // what of it fails now, for the Node's status
 
   std::shared_ptr<disks::driver> disk_driver;    // null: no claims, CSI or NFS

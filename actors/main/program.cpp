@@ -3,6 +3,7 @@
 #include "actors/main/install/parts.hpp"
 #include "actors/main/process/output.hpp"
 #include "actors/main/subcommands.hpp"
+#include "netd/dns/apart.hpp"
 #include "runtime/host/memory.hpp"
 
 #include <CLI/CLI.hpp>
@@ -95,6 +96,8 @@ void hide_token(int argc, char** argv) {
 int run(int argc, char** argv) {
   if (argc > 0 && std::filesystem::path{argv[0]}.filename() == "kube-apiserver")
     return exit_code_of(run_as_kube_apiserver({argv + 1, argv + argc}));
+  if (argc == 2 && argv[1] == dns::apart_word)
+    return dns::run_apart();
   CLI::App app{"Troupe: a Kubernetes-compatible control plane made of actors."};
   common_options common{.data_dir = default_data_dir()};
   command chosen;

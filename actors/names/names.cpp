@@ -1,7 +1,5 @@
 #include "actors/names/names.hpp"
 
-#include "runtime/host/resolv.hpp"
-
 namespace troupe::names {
 namespace {
 
@@ -18,24 +16,14 @@ struct names_state {
 };
 using pointer = kernel::self_ptr<names_interface, names_state>;
 
-/// Blocks.
-void follow_resolv_conf(dns::server& server, const std::string& file, const std::string& own) {
-  std::vector<dns::upstream> found;
-  for (const auto& text : runtime::read_resolv(file).servers)
-    if (auto one = dns::parse_upstream(text); one && text != own)
-      found.push_back(*one);
-  if (!found.empty()) // else the file is perhaps being written
-    server.forward({}, std::move(found));
-}
-
 void look(pointer self) {
-  const auto& s = self->state;
+  auto& s = self->state;
+  if (s.with.follower->take_forgetting())
+    s.services_told = s.slices_told = {};
   auto me = caf::actor_cast<client::informed_actor>(self);
   self->tell(s.with.services, client::inform{me, s.services_told});
   self->tell(s.with.slices, client::inform{me, s.slices_told});
-  if (!s.with.resolv_conf.empty())
-    s.with.files->post([server = s.with.server, file = s.with.resolv_conf,
-                        own = s.with.own_address] { follow_resolv_conf(*server, file, own); });
+  s.with.files->post([follower = s.with.follower] { follower->refresh(); });
   self->after(client::inform_every, look_again{});
 }
 

@@ -59,9 +59,7 @@ started without(const std::string& why) {
   return {.server = {}, .routes = {}, .remark = "pods get no cluster DNS: " + why};
 }
 
-} // namespace
-
-result<started> start(const settings::node& with) {
+result<started> start_server(const settings::node& with) {
   OR_RETURN(auto forwarded, forwards_of(with));
   if (!with.cluster_dns || with.runtime == settings::runtime_kind::simulated)
     return started{};
@@ -80,11 +78,11 @@ result<started> start(const settings::node& with) {
     .own = {dns::lowered(*domain), with.net.dns_address, seconds(with.dns_ttl)},
     .others = {with.dns_cache_bytes, seconds(with.dns_cache_ttl)}};
   started out;
-  auto server = dns::server::start(options);
+  auto server = dns::server_apart::start(options, meeting_of(with));
   if (!server) { // pods do not see the port: any will do
     out.remark = server.error().message + "; another port is used";
     options.port = 0;
-    server = dns::server::start(options);
+    server = dns::server_apart::start(options, meeting_of(with));
   }
   if (!server)
     return without(server.error().message);
@@ -92,6 +90,19 @@ result<started> start(const settings::node& with) {
   out.routes = routes_to({with.address, out.server->port()}, with.net);
   for (const auto& [within, servers] : forwarded)
     out.server->forward(within, servers);
+  return out;
+}
+
+} // namespace
+
+std::string meeting_of(const settings::node& with) { return with.data_dir + "/dns.sock"; }
+
+result<started> start(const settings::node& with) {
+  OR_RETURN(auto out, start_server(with));
+  if (!out.server) // an earlier start may have left one
+    CHECK_RETURN(dns::stop_apart(meeting_of(with)));
+  auto as_wanted = out.server || with.proxy == settings::proxy_mode::none;
+  out.follower = std::make_shared<follower>(with, out.server, as_wanted ? "" : out.remark);
   return out;
 }
 

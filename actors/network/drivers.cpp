@@ -1,7 +1,7 @@
 #include "actors/network/drivers.hpp"
 
 #include "netd/host/link.hpp"
-#include "netd/proxy/nftables/table.hpp"
+#include "netd/upkeep/upkeep.hpp"
 
 namespace troupe::network {
 
@@ -16,20 +16,24 @@ netd::podnet_options podnet_options_of(const settings::node& of) {
           .cluster_cidr = of.net.pod_cidr,
           .cni_file = cni_folder(of) + "/10-troupe.conflist",
           .ipam_dir = of.data_dir + "/cni/addresses",
-          .device = of.fabric_interface};
+          .device = of.fabric_interface,
+          .service_cidr = of.net.service_cidr};
 }
 
-result<drivers> make_drivers(const settings::node& of) {
-  drivers out;
+result<drivers> make_drivers(const settings::node& of,
+                             std::function<netd::surroundings()> around) {
   if (of.runtime == settings::runtime_kind::simulated)
-    return out;
+    return drivers{};
+  if (!around)
+    around = [address = of.address] { return netd::surroundings{.address = address}; };
+  netd::upkeep::parts out{podnet_options_of(of), {}, {}, std::move(around), of.manage_firewall};
   if (!of.fabric_interface.empty() && !host::link_exists(of.fabric_interface))
     return failure{.reason = reason::invalid,
                    .message = "iface: there is no interface " + of.fabric_interface + " here"};
   switch (of.network) {
   case settings::pod_network::vxlan:
   case settings::pod_network::host_gw:
-    out.pods = std::make_shared<netd::host_gateway>(podnet_options_of(of));
+    out.pods = std::make_unique<netd::host_gateway>(out.options);
     break;
   case settings::pod_network::none: break;
   default:
@@ -38,7 +42,7 @@ result<drivers> make_drivers(const settings::node& of) {
   }
   switch (of.proxy) {
   case settings::proxy_mode::nftables: {
-    OR_RETURN(out.proxy, netd::nft_table::open({.cluster_cidr = of.net.pod_cidr,
+    OR_RETURN(out.rules, netd::nft_table::open({.cluster_cidr = of.net.pod_cidr,
                                                 .service_cidr = of.net.service_cidr,
                                                 .no_masquerade = of.not_masqueraded}));
     break;
@@ -49,7 +53,10 @@ result<drivers> make_drivers(const settings::node& of) {
                    .message =
                      "proxyMode iptables, ipvs and userspace are not built; use nftables or none"};
   }
-  return out;
+  if (!out.rules && !out.pods)
+    return drivers{};
+  auto all = std::make_shared<netd::upkeep>(std::move(out));
+  return drivers{all->as_proxy(), all->as_pod_network(), all};
 }
 
 result<void> clean_up(const drivers& of) {

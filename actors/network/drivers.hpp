@@ -13,6 +13,8 @@ netd::podnet_options podnet_options_of(const settings::node& of);
 
 /// None for simulated pods. `invalid` for a proxyMode or podNetwork that is not built: there are
 /// nftables and none; vxlan and host-gw (both without encapsulation: podnet/plan.hpp) and none.
-result<drivers> make_drivers(const settings::node& of);
+/// `around`: see netd/upkeep/upkeep.hpp; null: only the node's address is known.
+result<drivers> make_drivers(const settings::node& of,
+                             std::function<netd::surroundings()> around = {});
 
 } // namespace troupe::network

@@ -25,11 +25,17 @@
 #include <memory>
 #include <string>
 
+namespace troupe::netd {
+class upkeep;
+struct surroundings;
+} // namespace troupe::netd
+
 namespace troupe::network {
 
 struct drivers {
   std::shared_ptr<netd::proxy> proxy;      // null: no service rules
   std::shared_ptr<netd::pod_network> pods; // null: no pod network
+  std::shared_ptr<netd::upkeep> upkeep{};  // has their checks; null: there are none
 };
 
 /// Takes rules, routes and settings back: an orderly stop's last step, or the first after a crash.

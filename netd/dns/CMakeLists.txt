@@ -3,4 +3,5 @@ troupe_module(netd_dns SOURCES message.cpp wire.cpp objects.cpp zone.cpp cache.c
   USES config_base config_api config_api_views)
 target_link_libraries(netd_dns PRIVATE ${LDNS})
 
-troupe_module(netd_dns_server SOURCES exchange.cpp server.cpp USES netd_dns LINKS Threads::Threads)
+troupe_module(netd_dns_server SOURCES exchange.cpp server.cpp orders.cpp apart.cpp apart_server.cpp
+  USES netd_dns LINKS Threads::Threads)

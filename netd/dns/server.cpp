@@ -2,13 +2,14 @@
 
 #include "netd/dns/exchange.hpp"
 
+#include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/ip/network_v4.hpp>
 #include <boost/asio/ip/udp.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 
-#include <atomic>
 #include <deque>
+#include <future>
 #include <thread>
 
 namespace troupe::dns {
@@ -26,7 +27,7 @@ constexpr std::size_t most_waiting = 10'000; // queries that wait for them
 constexpr std::size_t most_connections = 512;
 constexpr std::size_t most_pipelined = 8; // queries of one connection under way
 constexpr duration idle_connection = 10s;
-constexpr int receive_buffer = 1 << 20; // bytes, as far as the system allows
+constexpr duration longest_finish = 7s; // more than all attempts take
 
 using sender = std::function<void(std::string reply)>;
 
@@ -90,46 +91,17 @@ private:
   bool reading_ = false; // or there is nothing more to read
 };
 
-struct counters {
-  using counter = std::atomic<std::uint64_t>;
-  std::array<counter, 2> requests{};  // by transport
-  std::array<counter, 6> responses{}; // by code
-  counter hits{};
-  counter misses{};
-  counter rejected{};
-
-  std::string text() const {
-    std::string out;
-    auto family = [&](const std::string& title, const counter* values,
-                      std::initializer_list<const char*> labels) {
-      out += "# TYPE coredns_" + title + "_total counter\n";
-      for (const char* label : labels)
-        out += "coredns_" + title + "_total" + label + ' ' + std::to_string(*values++) + '\n';
-    };
-    family("dns_requests", requests.data(), {R"({proto="udp"})", R"({proto="tcp"})"});
-    family("dns_responses", responses.data(),
-           {R"({rcode="NOERROR"})", R"({rcode="FORMERR"})", R"({rcode="SERVFAIL"})",
-            R"({rcode="NXDOMAIN"})", R"({rcode="NOTIMP"})", R"({rcode="REFUSED"})"});
-    family("cache_hits", &hits, {""});
-    family("cache_misses", &misses, {""});
-    family("forward_max_concurrent_rejects", &rejected, {""});
-    return out;
-  }
-};
-
 class threaded_server final : public server {
 public:
   /// Throws Asio's system_error.
-  explicit threaded_server(const server_options& with)
+  threaded_server(const server_options& with, int datagrams, int streams, counters& counted)
       : resolver_(with.own, with.others)
       , pods_(asio::ip::make_network_v4(with.pods).hosts())
-      , acceptor_(loop_, {asio::ip::make_address_v4(with.address), with.port})
+      , acceptor_(loop_, tcp::v4(), streams)
       , at_(acceptor_.local_endpoint())
-      , udp_(loop_, {at_.address(), at_.port()}) {
+      , udp_(loop_, udp::v4(), datagrams)
+      , counted_(counted) {
     udp_.non_blocking(true);
-    udp_.set_option(udp::socket::receive_buffer_size{receive_buffer});
-    receive();
-    accept();
     thread_ = std::thread{[this] { loop_.run(); }};
     pthread_setname_np(thread_.native_handle(), "dns");
   }
@@ -138,13 +110,26 @@ public:
     thread_.join();
   }
 
-  std::uint16_t port() const override { return at_.port(); }
   void apply(changes<service> news) override { apply_later(std::move(news)); }
   void apply(changes<slice> news) override { apply_later(std::move(news)); }
   void forward(name domain, std::vector<upstream> to) override {
     asio::post(loop_, [this, domain, to] { upstreams_.set(domain, to); });
   }
-  std::string metrics() const override { return counted_.text(); }
+  void begin() override {
+    asio::post(loop_, [this] {
+      receive();
+      accept();
+    });
+  }
+  void finish() override {
+    asio::post(loop_, [this] {
+      finishing_ = true;
+      udp_.cancel();
+      acceptor_.cancel();
+      await_last_answer();
+    });
+    finished_.get_future().wait_for(longest_finish);
+  }
 
 private:
   /// A question that is with other servers, and all who have asked it meanwhile.
@@ -154,6 +139,13 @@ private:
     std::size_t attempts = 0;
     std::vector<std::pair<lookup, sender>> waiting;
   };
+
+  /// A connection that was just accepted has the first pause to bring its query.
+  void await_last_answer() {
+    last_answer_.expires_after(200ms);
+    last_answer_.async_wait(
+      [this](error_code) { waiting_ == 0 ? finished_.set_value() : await_last_answer(); });
+  }
 
   template <class T> void apply_later(changes<T> news) {
     asio::post(
@@ -177,7 +169,7 @@ private:
   void serve_waiting_datagrams() {
     udp::endpoint from;
     error_code error;
-    for (int left = 64; left > 0; --left) {
+    for (int left = 64; left > 0 && !finishing_; --left) {
       auto size = udp_.receive_from(asio::buffer(piled_), from, 0, error);
       if (error)
         return;
@@ -186,6 +178,8 @@ private:
   }
 
   void receive() {
+    if (finishing_)
+      return;
     udp_.async_receive_from(asio::buffer(datagram_), asker_,
                             [this](error_code error, std::size_t size) {
                               if (!error)
@@ -196,6 +190,8 @@ private:
   }
 
   void accept() {
+    if (finishing_)
+      return;
     acceptor_.async_accept(caller_, [this](error_code error, tcp::socket socket) {
       if (error) { // out of descriptors, most likely
         pause_.expires_after(100ms);
@@ -299,6 +295,7 @@ private:
   }
 
   asio::io_context loop_{1};
+  asio::executor_work_guard<asio::io_context::executor_type> busy_{loop_.get_executor()};
   resolver resolver_;
   upstreams upstreams_;
   asio::ip::address_v4_range pods_;
@@ -313,15 +310,19 @@ private:
   std::deque<std::weak_ptr<connection>> connections_; // the oldest first
   std::map<std::string, forwarded> forwarded_;        // by cache_key
   std::size_t waiting_ = 0;
-  counters counted_;
+  counters& counted_;
+  bool finishing_ = false;
+  asio::steady_timer last_answer_{loop_};
+  std::promise<void> finished_;
   std::thread thread_;
 };
 
 } // namespace
 
-result<std::shared_ptr<server>> server::start(const server_options& with) {
+result<std::unique_ptr<server>> server::make(const server_options& with, int udp, int tcp,
+                                             counters& counted) {
   try {
-    return std::shared_ptr<server>{std::make_shared<threaded_server>(with)};
+    return std::unique_ptr<server>{std::make_unique<threaded_server>(with, udp, tcp, counted)};
   } catch (const boost::system::system_error& why) {
     return system_failure("listen for DNS at " + with.address + ':' + std::to_string(with.port),
                           why.code().value());

@@ -2,6 +2,7 @@
 // actor's message: it is answered also while actors are restarted, and fills no trace.
 #pragma once
 
+#include "netd/dns/counters.hpp"
 #include "netd/dns/resolver.hpp"
 #include "netd/dns/upstreams.hpp"
 
@@ -19,20 +20,24 @@ struct server_options {
   cache_options others;
 };
 
-/// Every call may come from any thread and returns at once; changes hold in the order of the calls.
+/// Every call may come from any thread; changes hold in the order of the calls.
 class server {
 public:
-  /// Fails with the system's reason when it cannot listen there.
-  static result<std::shared_ptr<server>> start(const server_options& with);
+  /// Takes the bound sockets, of which `tcp` listens, and leaves them alone until `begin`.
+  /// `counted` must outlive it.
+  static result<std::unique_ptr<server>> make(const server_options& with, int udp, int tcp,
+                                              counters& counted);
   virtual ~server() = default;
 
-  virtual std::uint16_t port() const = 0;
   virtual void apply(changes<service> news) = 0;
   virtual void apply(changes<slice> news) = 0;
   /// See upstreams::set. Names for which there is nobody are answered with a failure.
   virtual void forward(name domain, std::vector<upstream> to) = 0;
-  /// Its counters in Prometheus' text format, under CoreDNS' names.
-  virtual std::string metrics() const = 0;
+  /// Once.
+  virtual void begin() = 0;
+  /// Leaves further queries to whoever else has the sockets. Blocks until those that it has taken
+  /// are answered: 7 s at most.
+  virtual void finish() = 0;
 };
 
 } // namespace troupe::dns

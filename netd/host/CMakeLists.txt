@@ -1,6 +1,6 @@
 troupe_module(netd_host
   SOURCES conntrack.cpp link.cpp route.cpp netlink.cpp sysctl.cpp isolate.cpp bridged.cpp
           rule_generation.cpp
-          arp.cpp assigned.cpp
+          arp.cpp assigned.cpp command.cpp
   USES config_base
   LINKS PkgConfig::NETLINK)

@@ -86,7 +86,7 @@ result<void> create_veth(const std::string& name, const std::string& bridge,
   return {};
 }
 
-result<void> attach(const std::string& name, const std::string& bridge) {
+result<bool> attach(const std::string& name, const std::string& bridge) {
   auto what = "attach " + name + " to bridge " + bridge;
   OR_RETURN(auto socket, open_netlink());
   OR_RETURN(auto bridge_index, index_of(socket.get(), bridge));
@@ -97,7 +97,7 @@ result<void> attach(const std::string& name, const std::string& bridge) {
     return netlink_failure(what, rc);
   rtnl_link_ptr from{found};
   if (rtnl_link_get_master(found) == bridge_index)
-    return {};
+    return false;
   auto index = rtnl_link_get_ifindex(found);
   rtnl_link_ptr to{rtnl_link_alloc()};
   rtnl_link_set_master(to.get(), bridge_index);
@@ -117,7 +117,7 @@ result<void> attach(const std::string& name, const std::string& bridge) {
     rc = nl_wait_for_ack(socket.get());
   if (rc < 0)
     return netlink_failure(what, rc);
-  return {};
+  return true;
 }
 
 result<void> delete_link(const std::string& name) {
@@ -154,6 +154,14 @@ result<void> add_address(const std::string& name, const std::string& cidr) {
 }
 
 bool link_exists(const std::string& name) { return if_nametoindex(name.c_str()) != 0; }
+
+bool is_up(const std::string& name) {
+  auto socket = open_netlink();
+  rtnl_link* found = nullptr;
+  if (!socket || rtnl_link_get_kernel(socket->get(), 0, name.c_str(), &found) < 0)
+    return false;
+  return (rtnl_link_get_flags(rtnl_link_ptr{found}.get()) & IFF_UP) != 0;
+}
 
 result<std::vector<std::string>> addresses(const std::string& name) {
   OR_RETURN(auto socket, open_netlink());

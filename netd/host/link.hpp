@@ -26,8 +26,8 @@ result<void> create_veth(const std::string& name, const std::string& bridge,
                          const std::string& peer, pid_t pid);
 
 /// Makes `name` a port of the bridge, which may send packets back to where they came from. One that
-/// is its port already stays as it is.
-result<void> attach(const std::string& name, const std::string& bridge);
+/// is its port already stays as it is: false.
+result<bool> attach(const std::string& name, const std::string& bridge);
 
 /// Removes the interface (a veth's peer goes with it). No such interface is no failure.
 result<void> delete_link(const std::string& name);
@@ -39,6 +39,8 @@ result<void> set_down(const std::string& name);
 result<void> add_address(const std::string& name, const std::string& cidr);
 
 bool link_exists(const std::string& name);
+/// It exists and was set up, with or without a carrier.
+bool is_up(const std::string& name);
 
 /// The IPv4 addresses of an interface, with their prefix length ("10.99.0.11/24").
 result<std::vector<std::string>> addresses(const std::string& name);

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <linux/rtnetlink.h>
+#include <map>
 #include <net/if.h>
 
 namespace troupe::host {
@@ -63,28 +64,44 @@ result<void> delete_route(const std::string& destination) {
   return {};
 }
 
-result<std::vector<route>> own_routes() {
+result<std::vector<listed_route>> listed_routes() {
   OR_RETURN(auto socket, open_netlink());
   nl_cache* raw = nullptr;
   if (int rc = rtnl_route_alloc_cache(socket.get(), AF_INET, 0, &raw); rc < 0)
     return netlink_failure("list routes", rc);
   nl_cache_ptr cache{raw};
-  std::vector<route> out;
+  std::vector<listed_route> out;
+  std::map<int, std::string> devices;
   for (auto* item = nl_cache_get_first(raw); item; item = nl_cache_get_next(item)) {
     auto* found = reinterpret_cast<rtnl_route*>(item);
-    if (rtnl_route_get_protocol(found) != route_protocol
-        || rtnl_route_get_table(found) != RT_TABLE_MAIN)
+    auto type = rtnl_route_get_type(found);
+    if (rtnl_route_get_family(found) != AF_INET || (type != RTN_UNICAST && type != RTN_LOCAL))
       continue;
-    route r{.destination = text_of(rtnl_route_get_dst(found)), .via = {}, .device = {}};
+    auto& r = out.emplace_back();
+    auto* to = rtnl_route_get_dst(found);
+    r.destination = nl_addr_get_prefixlen(to) == 0 ? "0.0.0.0/0" : text_of(to);
+    r.own = rtnl_route_get_protocol(found) == route_protocol;
+    r.main = rtnl_route_get_table(found) == RT_TABLE_MAIN;
+    r.local = type == RTN_LOCAL;
     if (auto* hop = rtnl_route_nexthop_n(found, 0)) {
       if (auto* gateway = rtnl_route_nh_get_gateway(hop))
         r.via = text_of(gateway);
+      auto [device, is_new] = devices.try_emplace(rtnl_route_nh_get_ifindex(hop));
       std::array<char, IF_NAMESIZE> name{};
-      if (if_indextoname(static_cast<unsigned>(rtnl_route_nh_get_ifindex(hop)), name.data()))
-        r.device = name.data();
+      if (is_new && if_indextoname(static_cast<unsigned>(device->first), name.data()))
+        device->second = name.data();
+      r.device = device->second;
     }
-    out.push_back(std::move(r));
   }
+  return out;
+}
+
+result<std::vector<route>> own_routes() {
+  OR_RETURN(auto all, listed_routes());
+  std::vector<route> out;
+  for (const auto& r : all)
+    if (r.own && r.main)
+      out.push_back({r.destination, r.via, r.device});
   return out;
 }
 

@@ -25,6 +25,14 @@ result<void> delete_route(const std::string& destination);
 /// The routes that carry `route_protocol`.
 result<std::vector<route>> own_routes();
 
+struct listed_route : route {
+  bool own = false;   // it carries `route_protocol`
+  bool main = true;   // it is in the main table
+  bool local = false; // the destination is this machine's own address
+};
+/// Of all tables, without broadcasts and those that lead nowhere. The default is "0.0.0.0/0".
+result<std::vector<listed_route>> listed_routes();
+
 inline constexpr int route_protocol = 84; // unassigned in rtnetlink's list
 
 } // namespace troupe::host

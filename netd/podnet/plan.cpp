@@ -1,5 +1,6 @@
 #include "netd/podnet/plan.hpp"
 
+#include "config/api/peek.hpp"
 #include "config/api/views/node.hpp"
 
 #include <nlohmann/json.hpp>
@@ -57,12 +58,20 @@ std::optional<node_network> network_of(const api::object& node) {
   auto view = views::node::from(node);
   if (!view || !parse_subnet(view->pod_cidr) || !parse_address(view->internal_ip))
     return std::nullopt;
-  return node_network{.address = view->internal_ip, .pod_cidr = view->pod_cidr};
+  const auto* ready = views::find(view->conditions, "Ready");
+  auto runtime = api::peek_text(*node.body, {"status", "nodeInfo", "containerRuntimeVersion"});
+  return node_network{.address = view->internal_ip,
+                      .pod_cidr = view->pod_cidr,
+                      .lives = ready != nullptr && ready->status != "Unknown" && !runtime.empty()
+                               && !runtime.starts_with("simulated:"),
+                      .ready = ready != nullptr && ready->status == "True",
+                      .created = node.meta.created.value_or(instant{})};
 }
 
 podnet_plan plan_pod_network(const podnet_options& o,
                              const std::map<std::string, node_network>& nodes) {
   podnet_plan out;
+  out.nodes = nodes;
   std::set<std::string> taken; // should a subnet ever be given twice: ours, then the first by name
   if (auto self = nodes.find(o.node);
       self != nodes.end() && is_pod_subnet(o, self->second.pod_cidr)) {
@@ -77,14 +86,15 @@ podnet_plan plan_pod_network(const podnet_options& o,
   return out;
 }
 
-std::string cni_config(const podnet_options& o, const std::string& pod_cidr, std::uint32_t mtu) {
+std::string cni_config(const podnet_options& o, const std::string& pod_cidr, std::uint32_t mtu,
+                       bool gateway) {
   using nlohmann::json;
   json ranges = json::array({json::array({{{"subnet", pod_cidr}}})});
   json ipam{{"type", "host-local"},
             {"dataDir", o.ipam_dir},
             {"ranges", std::move(ranges)},
             {"routes", json::array({{{"dst", "0.0.0.0/0"}}})}};
-  json bridge{{"type", "bridge"},     {"bridge", o.bridge},     {"isGateway", true},
+  json bridge{{"type", "bridge"},     {"bridge", o.bridge},     {"isGateway", gateway},
               {"forceAddress", true}, // a node that got another subnet changes the bridge's address
               {"ipMasq", false},      // the proxy's table does it, knowing what is exempt
               {"hairpinMode", true},  // a pod reaches itself by its Service
@@ -128,7 +138,7 @@ route_difference differ(const podnet_options& o, const std::vector<host::route>&
       out.set.push_back(r);
   }
   for (const auto& r : own)
-    if (is_pod_subnet(o, r.destination)
+    if ((is_pod_subnet(o, r.destination) || r.destination == o.service_cidr)
         && std::none_of(wanted.begin(), wanted.end(), to(r.destination)))
       out.gone.push_back(r.destination);
   return out;

@@ -18,6 +18,9 @@ namespace troupe::netd {
 struct node_network {
   std::string address;  // InternalIP
   std::string pod_cidr; // "10.244.1.0/24"
+  bool lives = false;   // it runs real containers, and the masters hear from it
+  bool ready = false;
+  instant created{};
   bool operator==(const node_network&) const = default;
 };
 /// Nothing while the Node has no address or no subnet yet, or one that is not IPv4.
@@ -32,19 +35,26 @@ struct podnet_options {
   std::string
     device{}; // that leads to the other nodes; empty: the kernel finds it by their addresses
   std::string results = "/var/lib/cni/results"; // what the runtime keeps of each pod's network
+  std::string service_cidr{};
+  std::vector<std::string> plugins{"/usr/lib/cni", "/opt/cni/bin"}; // folders of the CNI plugins
 };
 
 /// What this node must have; of all nodes by name.
 struct podnet_plan {
   std::optional<node_network> self; // nothing: this node's subnet is not known yet
   std::vector<host::route> routes;  // to the subnets of the others, by their names
+  std::map<std::string, node_network> nodes{}; // that it was made of
+  bool waits = false;  // no first pod may start: the runtime gets no configuration if it has none
+  bool yields = false; // the subnet is somebody else's: the bridge has no address
   bool operator==(const podnet_plan&) const = default;
 };
 podnet_plan plan_pod_network(const podnet_options& o,
                              const std::map<std::string, node_network>& nodes);
 
 /// The CNI configuration list (plugins bridge with host-local, portmap) for the pods of this node.
-std::string cni_config(const podnet_options& o, const std::string& pod_cidr, std::uint32_t mtu);
+/// Without `gateway` the bridge gets no address.
+std::string cni_config(const podnet_options& o, const std::string& pod_cidr, std::uint32_t mtu,
+                       bool gateway = true);
 
 /// Where a pod hangs on the bridge.
 struct pod_port {
@@ -61,8 +71,8 @@ struct route_difference {
   std::vector<std::string> gone; // destinations
   bool operator==(const route_difference&) const = default;
 };
-/// What turns `own` into `wanted`. Routes to destinations outside of the cluster's subnets are no
-/// pod routes and stay.
+/// What turns `own` into `wanted`. Routes to destinations other than the cluster's subnets and the
+/// Service range stay.
 route_difference differ(const podnet_options& o, const std::vector<host::route>& own,
                         const std::vector<host::route>& wanted);
 

@@ -1,9 +1,11 @@
 #include "netd/podnet/pod_network.hpp"
 
 #include "netd/host/bridged.hpp"
+#include "netd/host/command.hpp"
 #include "netd/host/link.hpp"
 #include "netd/host/sysctl.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
@@ -17,12 +19,7 @@ void keep_first(result<void>& first, result<void> next) {
     first = std::move(next);
 }
 
-std::string content_of(const std::string& path) {
-  std::ifstream in(path, std::ios::binary);
-  std::ostringstream out;
-  out << in.rdbuf();
-  return std::move(out).str();
-}
+using host::content_of;
 
 /// Readers see the old content or the new. Not synced: after a power cut it is compared and
 /// written again.
@@ -64,12 +61,21 @@ void remove_torn_notes(const podnet_options& options) {
 
 host_gateway::host_gateway(podnet_options options) : options_(std::move(options)) {}
 
+/// Lines of a kernel setting and the value that it had.
+std::string host_gateway::settings_file() const { return options_.ipam_dir + ".sysctl"; }
+
 result<void> host_gateway::set(const std::string& setting, const std::string& value) {
   OR_RETURN(auto before, host::read_sysctl(setting));
-  if (before == value)
-    return {};
-  CHECK_RETURN(host::write_sysctl(setting, value));
-  found_.emplace(setting, before);
+  if (before != value) {
+    CHECK_RETURN(host::write_sysctl(setting, value));
+    if (settings_.contains(setting))
+      repairs_.insert("the kernel setting " + setting);
+    if (auto noted = content_of(settings_file()); noted.find(setting) == std::string::npos) {
+      CHECK_RETURN(make_directory(options_.ipam_dir));
+      CHECK_RETURN(write_atomically(settings_file(), noted + setting + ' ' + before + '\n'));
+    }
+  }
+  settings_.insert(setting);
   return {};
 }
 
@@ -89,46 +95,87 @@ result<void> host_gateway::set_routes(const std::vector<host::route>& wanted) {
   result<void> first;
   for (const auto& destination : change.gone)
     keep_first(first, host::delete_route(destination));
-  for (const auto& r : change.set)
-    keep_first(first, host::replace_route(r));
+  auto key_of = [](const host::route& r) { return r.destination + ' ' + r.via; };
+  auto before = std::exchange(routed_, {});
+  for (const auto& r : wanted)
+    routed_.insert(key_of(r));
+  for (const auto& r : change.set) {
+    auto done = host::replace_route(r);
+    if (!done)
+      routed_.erase(key_of(r));
+    else if (before.contains(key_of(r)))
+      repairs_.insert("the route to " + r.destination);
+    keep_first(first, std::move(done));
+  }
   return first;
 }
 
-result<void> host_gateway::write_cni(const node_network& self) {
+result<void> host_gateway::write_cni(const podnet_plan& plan) {
+  const auto there = content_of(options_.cni_file);
+  if (!plan.self || (plan.waits && there.empty()))
+    return {};
+  const auto& self = *plan.self;
   auto address = self.address;
   if (!options_.device.empty())
     if (auto own = host::addresses(options_.device); own && !own->empty())
       address = own->front().substr(0, own->front().find('/'));
   auto link = host::interface_with(address);
-  auto text = cni_config(options_, self.pod_cidr, link ? link->mtu : usual_mtu);
-  if (content_of(options_.cni_file) == text)
+  auto text = cni_config(options_, self.pod_cidr, link ? link->mtu : usual_mtu, !plan.yields);
+  if (there == text) {
+    cni_text_ = text;
     return {};
+  }
   CHECK_RETURN(make_directory(options_.ipam_dir));
   CHECK_RETURN(make_directory(std::filesystem::path(options_.cni_file).parent_path()));
-  return write_atomically(options_.cni_file, text);
+  CHECK_RETURN(write_atomically(options_.cni_file, text));
+  if (std::exchange(cni_text_, text) == text)
+    repairs_.insert("the file " + options_.cni_file);
+  return {};
 }
 
 /// The runtime attaches a pod once. Should its bridge go, nobody else would attach it again.
 result<void> host_gateway::mend_bridge() {
+  const auto& bridge = options_.bridge;
   result<void> first;
+  bool looked = false;
   std::error_code none; // no folder: no pods
   for (const auto& file : std::filesystem::directory_iterator(options_.results, none)) {
     auto port = read_port(options_, content_of(file.path()));
     if (!port || !host::link_exists(port->name))
       continue;
-    if (!host::link_exists(options_.bridge))
-      CHECK_RETURN(host::create_bridge(options_.bridge, port->gateway, port->mac));
-    keep_first(first, host::attach(port->name, options_.bridge));
+    if (!std::exchange(looked, true)) {
+      OR_RETURN(auto addresses, host::addresses(bridge));
+      if (addresses.empty() || !host::is_up(bridge)) {
+        if (!host::link_exists(bridge))
+          CHECK_RETURN(host::create_bridge(bridge, "", port->mac));
+        CHECK_RETURN(host::add_address(bridge, addresses.empty() ? port->gateway : addresses[0]));
+        CHECK_RETURN(host::set_up(bridge));
+        repairs_.insert("the bridge " + bridge);
+      }
+    }
+    auto attached = host::attach(port->name, bridge);
+    if (attached && *attached)
+      repairs_.insert("the bridge " + bridge);
+    if (!attached && host::link_exists(port->name)) // else its pod has just gone
+      keep_first(first, attached.error());
   }
   return first;
 }
 
+result<void> host_gateway::yield_bridge() {
+  OR_RETURN(auto addresses, host::addresses(options_.bridge));
+  auto is_ours = std::filesystem::exists(options_.cni_file);
+  return is_ours && !addresses.empty() ? host::delete_link(options_.bridge) : result<void>{};
+}
+
 result<void> host_gateway::apply(const podnet_plan& plan) {
   auto first = set_kernel();
-  keep_first(first, mend_bridge());
+  if (!plan.yields)
+    keep_first(first, mend_bridge());
   keep_first(first, set_routes(plan.routes));
-  if (plan.self)
-    keep_first(first, write_cni(*plan.self));
+  keep_first(first, write_cni(plan));
+  if (plan.yields)
+    keep_first(first, yield_bridge());
   return first;
 }
 
@@ -141,9 +188,17 @@ result<void> host_gateway::close() {
   if (was_there) // else a bridge of that name is somebody else's
     keep_first(first, host::delete_link(options_.bridge));
   keep_first(first, set_routes({}));
-  for (const auto& [setting, value] : found_)
-    keep_first(first, host::write_sysctl(setting, value));
-  found_.clear();
+  OR_RETURN(auto routes, host::listed_routes());
+  auto shared = std::ranges::any_of(routes, [&](const auto& r) { // Docker's, or libvirt's
+    return std::filesystem::exists("/sys/class/net/" + r.device + "/bridge", error);
+  });
+  std::istringstream noted{shared ? "" : content_of(settings_file())};
+  for (std::string setting, value; noted >> setting >> value;)
+    if (host::read_sysctl(setting))
+      keep_first(first, host::write_sysctl(setting, value));
+  std::filesystem::remove(settings_file(), error);
+  settings_.clear();
+  cni_text_.clear();
   return first;
 }
 

@@ -3,7 +3,8 @@
 
 #include "netd/podnet/plan.hpp"
 
-#include <map>
+#include <set>
+#include <utility>
 
 namespace troupe::netd {
 
@@ -35,18 +36,26 @@ public:
 
   result<void> apply(const podnet_plan& plan) override;
   /// Also the bridge goes, which the CNI plugin leaves behind. Kernel settings get back the values
-  /// that this object found; those that an earlier, killed process changed are not known.
+  /// that they had before the first `apply` of any process, unless another bridge may need them.
   result<void> close() override;
+  /// What `apply` had to make again since the last call: "the bridge cbr0".
+  std::set<std::string> take_repairs() { return std::exchange(repairs_, {}); }
 
 private:
   result<void> set(const std::string& setting, const std::string& value);
   result<void> set_kernel();
   result<void> set_routes(const std::vector<host::route>& wanted);
-  result<void> write_cni(const node_network& self);
+  result<void> write_cni(const podnet_plan& plan);
   result<void> mend_bridge();
+  result<void> yield_bridge();
+  std::string settings_file() const;
 
   podnet_options options_;
-  std::map<std::string, std::string> found_; // kernel settings as they were
+  // What was right after the last `apply`:
+  std::set<std::string> settings_;
+  std::set<std::string> routed_; // destination and gateway
+  std::string cni_text_;
+  std::set<std::string> repairs_;
 };
 
 } // namespace troupe::netd

@@ -23,6 +23,7 @@ struct needs {
   bool containers = false;  // a node runs real ones
   bool pod_network = false; // and routes their packets
   bool fail_swap_on = true;
+  bool manage_firewall = false;
   std::string data_dir; // absolute; need not be there yet
   std::vector<listener> listeners;
   std::string runtime_socket;           // path; empty: the node starts a containerd of its own

@@ -129,8 +129,15 @@ findings check_cgroups(const needs& wanted, const facts& seen) {
   return {ok(seen.unified_cgroups ? "version 2" : "version 1")};
 }
 
+finding dropping_chain(const needs& wanted, const std::string& chain) {
+  if (wanted.manage_firewall)
+    return ok(chain + " drops by default; the node adds the rules that it needs");
+  return warn(chain + " drops pods' packets unless a rule accepts them",
+              "--set manageFirewall=true, or run the commands that the node will report");
+}
+
 /// A packet must pass every chain of a hook: what Troupe's table accepts, another may drop.
-findings check_nftables(const needs&, const facts& seen) {
+findings check_nftables(const needs& wanted, const facts& seen) {
   if (!seen.nft_chains)
     return {warn("`nft list chains` failed: whether the kernel can serve Services is unknown",
                  "as root: apt-get install nftables; modprobe nf_tables")};
@@ -145,21 +152,18 @@ findings check_nftables(const needs&, const facts& seen) {
       chain = table + " " + said[1];
     else if (line.find("hook forward") != std::string::npos
              && line.find("policy drop") != std::string::npos && !table.starts_with("ip6 "))
-      out.push_back(
-        warn("the chain " + chain + " drops pods' packets unless a rule accepts them",
-             "accept the pods' network there, or: nft chain " + chain + " '{ policy accept; }'"));
+      out.push_back(dropping_chain(wanted, "the chain " + chain));
   }
   return out.empty() ? findings{ok("no chain drops forwarded packets by default")} : out;
 }
 
-findings check_iptables(const needs&, const facts& seen) {
+findings check_iptables(const needs& wanted, const facts& seen) {
   if (!seen.legacy_rules)
     return {warn("the legacy tables could not be read",
                  "as root: apt-get install iptables; iptables-legacy-save")};
   findings out;
   if (seen.legacy_rules->find(":FORWARD DROP") != std::string::npos)
-    out.push_back(warn("the legacy chain FORWARD drops pods' packets unless a rule accepts them",
-                       "accept the pods' network there, or: iptables-legacy -P FORWARD ACCEPT"));
+    out.push_back(dropping_chain(wanted, "the legacy chain FORWARD"));
   const auto rules = std::ranges::count_if(
     lines_of(*seen.legacy_rules), [](const auto& line) { return line.starts_with("-A "); });
   if (rules > 0)

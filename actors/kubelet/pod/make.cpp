@@ -20,11 +20,25 @@ void append_new(std::vector<std::string>& to, const std::vector<std::string>& mo
       to.push_back(one);
 }
 
+/// In a network of its own a pod cannot reach the machine's loopback interface. If that leaves no
+/// server, the node's DNS passes its queries on.
+runtime::dns_config machine_dns(const pod& p, const node_facts& node) {
+  auto out = node.own_dns_now ? node.own_dns_now() : node.own_dns;
+  if (p.host_network)
+    return out;
+  std::erase_if(out.servers, [](const std::string& one) {
+    return one.starts_with("127.") || one == "::1" || one == "0.0.0.0";
+  });
+  if (out.servers.empty() && p.dns_servers.empty() && !node.cluster_dns.empty())
+    out.servers = {node.cluster_dns};
+  return out;
+}
+
 runtime::dns_config cluster_dns(const pod& p, const node_facts& node) {
   const auto& domain = node.cluster_domain;
   runtime::dns_config out{
     {node.cluster_dns}, {p.meta.ns + ".svc." + domain, "svc." + domain, domain}, {"ndots:5"}};
-  append_new(out.searches, node.own_dns.searches);
+  append_new(out.searches, machine_dns(p, node).searches);
   return out;
 }
 
@@ -37,7 +51,7 @@ runtime::dns_config dns_of(const pod& p, const node_facts& node) {
   else if (cluster && !node.cluster_dns.empty())
     out = cluster_dns(p, node);
   else
-    out = node.own_dns;
+    out = machine_dns(p, node);
   append_new(out.servers, p.dns_servers);
   append_new(out.searches, p.dns_searches);
   std::map<std::string_view, const dns_option*> last; // of each name

@@ -26,7 +26,8 @@ struct node_facts {
   std::vector<std::string> allowed_sysctls; // beside the safe ones: names, or a beginning and *
   std::string cluster_dns;                  // empty: pods use the node's
   std::string cluster_domain = "cluster.local";
-  runtime::dns_config own_dns; // the node's resolv.conf
+  runtime::dns_config own_dns; // the node's resolv.conf at its start
+  std::function<runtime::dns_config()> own_dns_now; // null: it does not change
   std::uint64_t memory_bytes = 0;
   amounts allocatable;
   std::vector<std::int64_t> page_sizes; // bytes of each kind of huge pages that the machine knows

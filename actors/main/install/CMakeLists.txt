@@ -11,6 +11,6 @@ troupe_module(actors_main_install
   SOURCES parts.cpp units.cpp runner.cpp own_api.cpp service.cpp setup.cpp
   USES actors_main main_install_split)
 troupe_module(actors_main_reset
-  SOURCES clear.cpp clear_network.cpp belongings.cpp leave.cpp reset.cpp
+  SOURCES clear.cpp belongings.cpp leave.cpp reset.cpp
   USES actors_main_install)
 target_link_libraries(actors_main_install PUBLIC actors_main_reset) # for `troupe stop --pods`

@@ -1,6 +1,7 @@
 #include "actors/main/install/clear.hpp"
 
 #include "actors/kubelet/pod/make.hpp"
+#include "actors/main/node/node_network.hpp"
 #include "actors/main/node/node_runtime.hpp"
 #include "runtime/disks/driver.hpp"
 #include "runtime/host/cgroup.hpp"
@@ -238,7 +239,7 @@ result<void> clear_node(const settings::node& with) {
   out.add(remove_logs(pod_logs, uids));
   if (!with.pod_logs.empty())
     out.add(remove_logs(with.pod_logs, uids));
-  out.add(clear_network(with));
+  out.add(program::remove_network(with));
   return out.all();
 }
 

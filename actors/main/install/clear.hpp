@@ -15,8 +15,6 @@ std::set<std::string> pods_of(const settings::node& with);
 /// Of a runtime that is not its own only those pods go. Images and claims' data stay. Goes on after
 /// a failure, and tells them all.
 result<void> clear_node(const settings::node& with);
-/// Its rules, bridge, routes and CNI files.
-result<void> clear_network(const settings::node& with);
 
 /// Deletes a file, a link or a directory. What is mounted on or in it is unmounted, and keeps its
 /// content. Nothing there is no failure.

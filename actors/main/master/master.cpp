@@ -6,6 +6,7 @@
 #include "actors/main/master/master_process.hpp"
 #include "actors/main/master/observers.hpp"
 #include "actors/main/master/trace_export.hpp"
+#include "actors/main/node/node_network.hpp"
 #include "actors/main/process/pages.hpp"
 #include "actors/main/process/version.hpp"
 #include "actors/main/upkeep/peers.hpp"
@@ -143,6 +144,7 @@ void master::leave(caf::actor_system& system) {
 }
 
 result<int> master::run(bool schedules, address::follower* own) {
+  checks_.push_back(ports_check(with_.reached_at(), {with_.api_port, with_.link_port}));
   OR_RETURN(auto t, tree(schedules));
   add_debugger(t);
   add_chaos(t);

@@ -19,6 +19,7 @@
 #include "actors/main/node/node_cordon.hpp"
 #include "actors/main/node/node_kubelet.hpp"
 #include "actors/main/node/node_masters.hpp"
+#include "actors/main/node/node_network.hpp"
 #include "actors/main/node/node_places.hpp"
 #include "actors/main/process/host_process.hpp"
 #include "actors/main/process/pages.hpp"
@@ -272,6 +273,8 @@ result<kernel::tree> node::kubelet_tree() {
   k.service_informer = services_;
   k.files = files_;
   k.network = network_problem_;
+  if (runtime_.driver)
+    k.own_dns = [now = dns_.follower->machine] { return now->get(); };
   k.own_ports = own_ports_of(with_);
   OR_RETURN(auto parts, kubelet_.assemble(host_.process(), std::move(wishes)));
   recorder_ = parts.recorder.handle();
@@ -305,7 +308,8 @@ result<kernel::tree> node::kubelet_tree() {
 }
 
 result<kernel::child> node::network_child() {
-  OR_RETURN(network_, network::make_drivers(with_));
+  auto masters = [this] { return masters_->known(); };
+  OR_RETURN(network_, start_network(with_, dns_, masters, checks_));
   if (with_.runtime != settings::runtime_kind::simulated) // no pod is being started yet
     netd::remove_torn_notes(network::podnet_options_of(with_));
   auto report = [recorder = recorder_](const netd::objection& o) {
@@ -333,8 +337,7 @@ kernel::child node::names_child() {
   names::names_dependencies d{.services = services_,
                               .slices = slices_,
                               .server = dns_.server,
-                              .resolv_conf = with_.dns_upstreams.empty() ? with_.resolv_conf : "",
-                              .own_address = with_.net.dns_address,
+                              .follower = dns_.follower,
                               .files = files_};
   return {.name = "dns",
           .spawn = [d](const kernel::place& at) { return names::spawn_names(at, d); }};
@@ -424,6 +427,8 @@ result<int> node::run(address::follower* own) {
   network_pool_.reset(); // waits for the work under way
   if (pods_stay(runtime_))
     return code;
+  if (auto stopped = dns::stop_apart(names::meeting_of(with_)); !stopped)
+    std::cerr << stopped.error().message << std::endl;
   if (auto cleaned = network::clean_up(network_); !cleaned)
     std::cerr << "give the network back: " << cleaned.error().message << std::endl;
   return code;

@@ -99,6 +99,7 @@ void add_needs(const settings::node& with, preflight::needs& to) {
   constexpr std::string_view scheme = "unix://";
   to.containers = with.runtime != settings::runtime_kind::simulated;
   to.pod_network = to.containers && with.network != settings::pod_network::none;
+  to.manage_firewall = with.manage_firewall;
   to.fail_swap_on = with.fail_swap_on;
   to.data_dir = std::filesystem::absolute(with.data_dir);
   to.listeners.push_back({"port", with.bind_address, with.port});

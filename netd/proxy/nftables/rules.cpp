@@ -162,6 +162,17 @@ std::string base_script(const nft_options& o) {
     sticky += std::string{"  set "} + d.prefix + "known { type " + key + "; }\n  map " + d.prefix
               + "ids { type " + key + " : ipv4_addr . inet_service; }\n";
   }
+  auto for_each = [](const std::vector<std::string>& ranges, const std::string& before,
+                     const char* verdict) {
+    std::string out;
+    for (const auto& range : ranges)
+      out.append("    ").append(before).append("ip daddr ").append(range).append(verdict);
+    return out;
+  };
+  const auto no_pod = "iifname != \"" + o.bridge + "\" ";
+  const auto ceded = for_each(o.ceded, no_pod, " goto by_port\n");
+  const auto unrefused = for_each(o.ceded, no_pod, " return\n");
+  const auto spared = for_each(o.spared, "", " return\n");
   return "add table " + table + "\ndelete table " + table + "\nadd table " + table + "\n" //
          + "table " + table + " {\n" + "  map services { type " + address + " : verdict; }\n"
          + "  map nodeports { type " + port + " : verdict; }\n" + "  map outer_services { type "
@@ -175,10 +186,11 @@ std::string base_script(const nft_options& o) {
          // Who comes from outside has ways of its own, if a Service says so.
          + "  chain outside {\n    " + by_address + " vmap @outer_services\n"
          + "    ip daddr != 127.0.0.0/8 fib daddr type local " + by_port
-         + " vmap @outer_nodeports\n  }\n" + "  chain dispatch {\n    ip saddr != " + o.cluster_cidr
-         + " fib saddr type != local jump outside\n    " + by_address
-         + " vmap @services\n    ip daddr != 127.0.0.0/8 fib daddr type local " + by_port
-         + " vmap @nodeports\n  }\n"
+         + " vmap @outer_nodeports\n  }\n"
+         + "  chain by_port {\n    ip daddr != 127.0.0.0/8 fib daddr type local " + by_port
+         + " vmap @nodeports\n  }\n" + "  chain dispatch {\n    ip saddr != " + o.cluster_cidr
+         + " fib saddr type != local jump outside\n" + ceded + "    " + by_address
+         + " vmap @services\n    goto by_port\n  }\n"
          // Before the rules for host ports, at -100: no pod takes a Service's node port.
          + "  chain prerouting { type nat hook prerouting priority -101; jump dispatch; }\n"
          + "  chain output { type nat hook output priority -101; jump dispatch; }\n"
@@ -193,10 +205,12 @@ std::string base_script(const nft_options& o) {
          + " ip daddr != @exempt fib saddr type != local masquerade\n  }\n"
          + "  chain guard {\n    type filter hook prerouting priority -110;\n    ct state new "
          + by_address + " @guarded " + by_address + " . ip saddr != @allowed drop\n  }\n"
-         + "  chain refuse {\n" + "    ip daddr " + o.service_cidr
-         + " meta l4proto tcp reject with tcp reset\n" + "    ip daddr " + o.service_cidr
-         + " meta l4proto != icmp reject with icmp type port-unreachable\n" + "    ip daddr "
-         + o.service_cidr + " drop\n" + "    ct state new " + by_address
+         // Not the answers to a client whose own address is in the Service range.
+         + "  chain no_service {\n    ct direction reply return\n" + spared
+         + "    meta l4proto tcp reject with tcp reset\n"
+         + "    meta l4proto != icmp reject with icmp type port-unreachable\n    drop\n  }\n"
+         + "  chain refuse {\n" + unrefused + "    ip daddr " + o.service_cidr
+         + " fib daddr type != local jump no_service\n    ct state new " + by_address
          + " @refused_services meta l4proto tcp reject with tcp reset\n    ct state new "
          + by_address + " @refused_services reject\n  }\n"
          + "  chain forward { type filter hook forward priority 0; jump refuse; }\n"

@@ -24,6 +24,10 @@ struct nft_options {
   /// Packets between two pods of this node pass the rules on their way in only: answers must come
   /// by this node's own address to be translated back.
   bool bridge_passes_by = false;
+  /// Networks that the machine has within service_cidr: what no Service takes is not refused there.
+  std::vector<std::string> spared{};
+  /// Those of them in which only pods reach Services: for all others they are the machine's.
+  std::vector<std::string> ceded{};
 };
 
 /// A chain that picks an endpoint, made with its maps when a route needs it.

@@ -161,10 +161,20 @@ result<void> nft_table::verify() {
   return same;
 }
 
+void nft_table::spare(std::vector<std::string> spared, std::vector<std::string> ceded) {
+  stands_ = stands_ && spared == options_.spared && ceded == options_.ceded;
+  options_.spared = std::move(spared);
+  options_.ceded = std::move(ceded);
+}
+
+bool nft_table::exists() { return run("list chain ip " + options_.table + " dispatch\n").has_value(); }
+
 result<void> nft_table::close() {
   stands_ = false;
-  if (!ours_)
-    return {};
+  return ours_ ? remove() : result<void>{};
+}
+
+result<void> nft_table::remove() {
   auto table = "table ip " + options_.table + "\n"; // add and delete: its absence is no failure
   CHECK_RETURN(run("add " + table + "delete " + table));
   ours_ = false;

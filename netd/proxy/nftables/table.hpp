@@ -24,6 +24,12 @@ public:
   result<void> apply(const route_changes& changes) override;
   result<void> verify() override;
   result<void> close() override;
+  /// See nft_options; holds from the next `apply` on.
+  void spare(std::vector<std::string> spared, std::vector<std::string> ceded);
+  /// The kernel has a table, if perhaps not the newest.
+  bool exists();
+  /// As `close`, whoever made it.
+  result<void> remove();
 
 private:
   struct release {

@@ -1,0 +1,159 @@
+#include "netd/firewall/needs.hpp"
+
+#include "netd/model/ranges.hpp"
+
+#include <algorithm>
+
+namespace troupe::firewall {
+namespace {
+
+constexpr std::uint16_t some_port = 18765; // that no rule is likely to name
+constexpr std::size_t most_sampled = 16;   // networks of members
+
+/// An address of the machine's own network that is no member's, if there is one.
+std::string neighbour_of(const situation& s) {
+  auto segment = netd::ipv4_range::parse(s.segment);
+  for (std::uint32_t n = 2; segment && n < 250; ++n) {
+    const netd::ipv4_range one{segment->base + n};
+    auto has = [&](const std::string& member) {
+      return netd::ipv4_range::parse(member).value_or(one).holds(one);
+    };
+    if (segment->holds(one) && one.text() != s.address && std::ranges::none_of(s.members, has))
+      return one.text();
+  }
+  return "198.51.100.77";
+}
+
+class need_list {
+public:
+  explicit need_list(const situation& s) : s_(s) {
+    for (const auto& one : s.members)
+      if (members_.size() < most_sampled)
+        members_.push_back(netd::address_in(one, one.find('/') == std::string::npos ? 0 : 1));
+  }
+
+  void of_pods() {
+    const auto neighbour = neighbour_of(s_);
+    const std::vector<std::string> pods{s_.pods};
+    add({.of = "packets from pods", .in = s_.bridge, .from = pods, .vital = true}, {s_.pod},
+        {s_.pod, s_.other_pod});
+    sample(all.back(), {s_.pod}, {neighbour});
+    add({.of = "packets between pods", .from = pods, .to = pods, .vital = true}, {s_.other_pod},
+        {s_.pod});
+    add({.of = "answers to pods", .to = pods, .answers = true}, {neighbour}, {s_.pod});
+    add({.of = "node ports and host ports", .to = pods, .translated = true}, {neighbour}, {s_.pod});
+    // For endpoints that are machines. Few Services have such, so no table is judged by them.
+    add({.of = "node ports", .translated = true, .marked = true});
+    add({.of = "answers of Services", .answers = true, .translated = true});
+    add({.at = hook::input, .of = "node ports", .translated = true, .marked = true});
+    add({.at = hook::input, .of = "Services", .from = pods, .translated = true});
+    add({.at = hook::input, .of = "answers of pods", .from = pods, .answers = true, .vital = true},
+        {s_.pod}, {s_.address});
+    for (const char* protocol : {"udp", "tcp"})
+      if (s_.dns_port != 0)
+        add({.at = hook::input,
+             .of = "DNS queries of pods",
+             .in = s_.bridge,
+             .from = pods,
+             .protocol = protocol,
+             .ports = {s_.dns_port},
+             .vital = protocol == std::string_view{"udp"}},
+            {s_.pod}, {s_.address});
+    add({.at = hook::input,
+         .of = "connections of pods to Troupe",
+         .from = pods,
+         .protocol = "tcp",
+         .ports = s_.ports},
+        {s_.pod}, {s_.address});
+    add({.at = hook::output, .of = "packets to pods", .to = pods, .vital = true}, {s_.address},
+        {s_.pod});
+    if (!s_.members.empty())
+      add({.of = "packets from members to pods", .from = s_.members, .to = pods}, members_,
+          {s_.pod});
+  }
+
+  void of_members() {
+    const std::vector<std::string> here{s_.address};
+    add({.at = hook::input,
+         .of = "connections of members to Troupe",
+         .from = s_.members,
+         .protocol = "tcp",
+         .ports = s_.ports},
+        members_, here);
+    add({.at = hook::input, .of = "answers of members", .from = s_.members, .answers = true},
+        members_, here);
+    add({.at = hook::output,
+         .of = "connections to members",
+         .to = s_.members,
+         .protocol = "tcp",
+         .ports = s_.member_ports},
+        here, members_);
+    add({.at = hook::output, .of = "answers to members", .to = s_.members, .answers = true}, here,
+        members_);
+  }
+
+  std::vector<need> all;
+
+private:
+  using addresses = std::vector<std::string>;
+
+  void add(need n, const addresses& sources = {}, const addresses& destinations = {}) {
+    if (!n.protocol.empty() && n.ports.empty())
+      return;
+    sample(n, sources, destinations);
+    all.push_back(std::move(n));
+  }
+
+  void sample(need& n, const addresses& sources, const addresses& destinations) const {
+    auto side = [&](const std::string& address) {
+      return address == s_.address ? "" : address == s_.pod ? s_.bridge : s_.uplink;
+    };
+    for (const auto& source : sources)
+      for (const auto& destination : destinations)
+        for (auto port : n.ports.empty() ? std::vector{some_port} : n.ports)
+          if (!source.empty() && !destination.empty())
+            n.samples.push_back({side(source), side(destination), source, destination,
+                                 n.protocol.empty() ? "tcp" : n.protocol, port, n.answers,
+                                 n.translated});
+  }
+
+  const situation& s_;
+  addresses members_; // one of each network
+};
+
+} // namespace
+
+std::vector<need> needs_of(const situation& s) {
+  need_list out{s};
+  if (!s.pods.empty())
+    out.of_pods();
+  if (!s.members.empty())
+    out.of_members();
+  return std::move(out.all);
+}
+
+judgement judge(const table& t, const std::string& base, const std::vector<need>& all,
+                const std::string& pods, const std::string& without) {
+  const auto& c = t.chains.at(base);
+  judgement out{.dropped = {}, .aimed_at = {}, .position = c.rules.size()};
+  for (const auto& n : all) {
+    if (n.at != c.at)
+      continue;
+    bool dropped = false;
+    for (const auto& p : n.samples) {
+      auto its = follow(t, base, p, pods, without);
+      if (!its.aimed_in.empty() && std::ranges::count(out.aimed_at[its.aimed_in], n.of) == 0)
+        out.aimed_at[its.aimed_in].push_back(n.of);
+      if (!its.dropped)
+        continue;
+      dropped = true;
+      out.position = std::min(out.position, its.at);
+      out.unfit = out.unfit || (n.vital && its.certain && &p == n.samples.data());
+    }
+    if (dropped)
+      out.dropped.push_back(n);
+  }
+  return out;
+}
+
+} // namespace troupe::firewall

@@ -1,0 +1,179 @@
+#include "netd/upkeep/upkeep.hpp"
+
+#include "config/base/printable.hpp"
+#include "netd/firewall/firewall.hpp"
+#include "netd/host/sysctl.hpp"
+#include "netd/model/ranges.hpp"
+
+#include <algorithm>
+
+namespace troupe::netd {
+
+using checkup::severity;
+
+class upkeep::rules_driver final : public proxy {
+public:
+  explicit rules_driver(std::shared_ptr<upkeep> of) : u_(std::move(of)) {}
+  result<void> apply(const route_changes& changes) override {
+    std::lock_guard guard{u_->lock_};
+    if (!u_->has_rules_)
+      CHECK_RETURN(u_->survey());
+    u_->has_rules_ = true;
+    return u_->of_.rules->apply(changes);
+  }
+  result<void> verify() override {
+    std::lock_guard guard{u_->lock_};
+    return u_->verify_rules();
+  }
+  result<void> close() override {
+    std::lock_guard guard{u_->lock_};
+    u_->has_rules_ = false;
+    return u_->of_.rules->close();
+  }
+
+private:
+  std::shared_ptr<upkeep> u_;
+};
+
+class upkeep::pods_driver final : public pod_network {
+public:
+  explicit pods_driver(std::shared_ptr<upkeep> of) : u_(std::move(of)) {}
+  result<void> apply(const podnet_plan& plan) override {
+    std::lock_guard guard{u_->lock_};
+    u_->wanted_ = plan;
+    CHECK_RETURN(u_->survey());
+    return u_->of_.pods->apply(u_->fitted_->plan);
+  }
+  result<void> close() override {
+    std::lock_guard guard{u_->lock_};
+    u_->wanted_.reset();
+    return u_->of_.pods->close();
+  }
+
+private:
+  std::shared_ptr<upkeep> u_;
+};
+
+upkeep::upkeep(parts of) : of_(std::move(of)), host_ports_(of_.options) {
+  if (!of_.pods)
+    of_.options.cluster_cidr.clear();
+  if (!of_.rules)
+    of_.options.service_cidr.clear();
+}
+
+std::shared_ptr<proxy> upkeep::as_proxy() {
+  return of_.rules ? std::make_shared<rules_driver>(shared_from_this()) : nullptr;
+}
+
+std::shared_ptr<pod_network> upkeep::as_pod_network() {
+  return of_.pods ? std::make_shared<pods_driver>(shared_from_this()) : nullptr;
+}
+
+result<void> upkeep::survey() {
+  OR_RETURN(auto routes, host::listed_routes());
+  around_ = of_.around();
+  fitted_ = fit(of_.options, wanted_.value_or(podnet_plan{}),
+                {around_.address, std::move(routes), around_.name_servers, around_.masters});
+  if (of_.rules)
+    of_.rules->spare(fitted_->spared, fitted_->ceded);
+  return {};
+}
+
+result<void> upkeep::verify_rules() {
+  auto same = of_.rules->verify();
+  if (!same)
+    repairs_.insert("the rules for Services and masquerading");
+  return same;
+}
+
+checkup::findings upkeep::look_at_network() {
+  std::lock_guard guard{lock_};
+  if (auto seen = survey(); !seen)
+    return {{severity::degraded, "NetworkUnknown", seen.error().message, "try `ip route`"}};
+  auto out = fitted_->findings;
+  if (wanted_) {
+    if (auto done = of_.pods->apply(fitted_->plan); !done) {
+      auto forwards = host::read_sysctl("net/ipv4/ip_forward");
+      out.push_back({forwards && *forwards == "1" ? severity::degraded : severity::unfit,
+                     "PodNetworkFailed", done.error().message, "see `troupe preflight node`"});
+    }
+    repairs_.merge(of_.pods->take_repairs());
+  }
+  if (has_rules_) {
+    std::ignore = verify_rules(); // `apply` makes them again
+    if (auto done = of_.rules->apply({}); !done)
+      out.push_back({of_.rules->exists() ? severity::degraded : severity::unfit,
+                     "ServiceRulesFailed", printable_line(done.error().message.substr(0, 300)),
+                     "free the port if one is named; else see `troupe preflight node`"});
+  }
+  constexpr std::size_t most_repairs = 8;
+  std::vector<std::string> repaired(repairs_.begin(), repairs_.end());
+  repairs_.clear();
+  if (repaired.size() > most_repairs) {
+    repaired.resize(most_repairs);
+    repaired.emplace_back("more");
+  }
+  if (!repaired.empty())
+    out.push_back({severity::repaired, "NetworkRepaired", "changed or removed: " + joined(repaired),
+                   "it was restored"});
+  return out;
+}
+
+firewall::situation upkeep::situation() {
+  std::lock_guard guard{lock_};
+  firewall::situation out{.pods = of_.options.cluster_cidr,
+                          .bridge = of_.options.bridge,
+                          .pod = address_in(of_.options.cluster_cidr, 2),
+                          .address = around_.address,
+                          .uplink = fitted_ ? fitted_->uplink : "",
+                          .segment = fitted_ ? fitted_->segment : "",
+                          .dns_port = around_.dns_port,
+                          .ports = around_.ports,
+                          .member_ports = around_.member_ports,
+                          .all_members = !of_.pods || (wanted_ && wanted_->self)};
+  auto addresses = around_.masters;
+  if (wanted_) {
+    for (const auto& [name, n] : wanted_->nodes)
+      addresses.push_back(n.address);
+    if (wanted_->self)
+      out.pod = address_in(wanted_->self->pod_cidr, 2);
+    if (!wanted_->routes.empty())
+      out.other_pod = address_in(wanted_->routes.front().destination, 2);
+  }
+  std::vector<ipv4_range> members;
+  for (const auto& address : addresses)
+    if (auto one = ipv4_range::parse(address);
+        one && address != out.address && !address.starts_with("127."))
+      members.push_back(*one);
+  out.members = merged(std::move(members));
+  return out;
+}
+
+checkup::findings upkeep::look_at_host_ports() {
+  auto restored = of_.pods ? host_ports_.restore() : result<bool>{false};
+  if (!restored)
+    return {{severity::degraded, "HostPortsFailed",
+             "the rules for host ports cannot be restored: " + restored.error().message,
+             "install iptables and the CNI plugins, or delete the pods that have host ports"}};
+  if (*restored)
+    return {{severity::repaired, "NetworkRepaired", "changed or removed: the rules for host ports",
+             "they were restored"}};
+  return {};
+}
+
+checkup::findings upkeep::look_at_firewall() {
+  auto now = situation();
+  auto generation = rules_.now();
+  if (generation && generation_ == *generation && now == situation_ && !host_ports_.unsettled()
+      && !firewall::has_legacy_tables())
+    return {};
+  auto out = look_at_host_ports();
+  if (of_.manage_firewall || now.all_members) // else there is nothing to do, and little is known
+    std::ranges::move(firewall::tend(now, of_.manage_firewall), std::back_inserter(out));
+  situation_ = std::move(now);
+  // What went wrong is tried again: installing a program changes no rule.
+  generation_ = generation && out.empty() ? std::optional{*generation} : std::nullopt;
+  return out;
+}
+
+} // namespace troupe::netd

@@ -1,0 +1,67 @@
+// A node's network on a machine that others change too: the drivers of the network actor, fitted to
+// the machine's own networks, and the checks that repair them.
+#pragma once
+
+#include "netd/firewall/needs.hpp"
+#include "netd/podnet/pod_network.hpp"
+#include "netd/proxy/nftables/table.hpp"
+#include "netd/upkeep/fit.hpp"
+#include "netd/upkeep/host_ports.hpp"
+
+#include <mutex>
+
+namespace troupe::netd {
+
+/// What the node knows of its surroundings beside the Nodes. Addresses are IPv4.
+struct surroundings {
+  std::string address{}; // the node's
+  std::vector<std::string> name_servers{};
+  std::vector<std::string> masters{};
+  std::uint16_t dns_port = 0;                // 0: none
+  std::vector<std::uint16_t> ports{};        // TCP, of Troupe on this machine
+  std::vector<std::uint16_t> member_ports{}; // likewise on the others
+};
+
+class upkeep : public std::enable_shared_from_this<upkeep> {
+public:
+  struct parts {
+    podnet_options options;
+    std::unique_ptr<nft_table> rules;     // null: no service rules
+    std::unique_ptr<host_gateway> pods;   // null: no pod network
+    std::function<surroundings()> around; // called on the drivers' and the checks' threads
+    bool manage_firewall = true;
+  };
+  explicit upkeep(parts of);
+
+  /// For the network actor; null without that part. They keep this object alive.
+  std::shared_ptr<proxy> as_proxy();
+  std::shared_ptr<pod_network> as_pod_network();
+
+  /// The checks, for one thread, which may be another than the drivers'.
+  checkup::findings look_at_network();
+  checkup::findings look_at_firewall();
+
+private:
+  class rules_driver;
+  class pods_driver;
+  result<void> survey();
+  result<void> verify_rules();
+  firewall::situation situation();
+  checkup::findings look_at_host_ports();
+
+  std::mutex lock_; // of the next six
+  parts of_;
+  std::optional<podnet_plan> wanted_; // nothing: the Nodes are not known yet
+  bool has_rules_ = false;            // the Services are
+  std::optional<fitted> fitted_;
+  surroundings around_;
+  std::set<std::string> repairs_;
+
+  host_ports host_ports_;
+  host::rule_generation rules_;
+  /// The firewall's last look found nothing, which holds while these two do.
+  std::optional<std::uint32_t> generation_;
+  firewall::situation situation_;
+};
+
+} // namespace troupe::netd
