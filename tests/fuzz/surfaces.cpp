@@ -20,6 +20,8 @@ std::span<const surface> surfaces() {
                                                 {"config_maps", run_config_maps},
                                                 {"objects", run_objects},
                                                 {"dns", run_dns},
+                                                {"firewalls", run_firewalls},
+                                                {"resolv", run_resolv},
                                                 {"reviews", run_reviews},
                                                 {"tokens", run_tokens},
                                                 {"machine_settings", run_machine_settings},

@@ -50,6 +50,8 @@ void run_frames(std::string_view bytes);
 void run_debugger(std::string_view bytes);
 void run_manifests(std::string_view bytes);
 void run_variables(std::string_view bytes);
+void run_firewalls(std::string_view bytes);
+void run_resolv(std::string_view bytes);
 void run_trace(std::string_view bytes);
 
 } // namespace troupe::fuzz

@@ -87,6 +87,18 @@ TEST_CASE("make: classes of service decide on cgroup, weights and who dies first
   CHECK(of(sure) == runtime::resources{512, 50000, 100000, 1LL << 30, -997});
 }
 
+TEST_CASE("make: a pod gets the resolv.conf of now, without servers that it cannot reach") {
+  auto servers = [](const std::string& more, const std::vector<std::string>& machine) {
+    auto node = a_node();
+    node.own_dns_now = [&] { return runtime::dns_config{machine, {}, {}}; };
+    return make_sandbox(one(more), node, 0).dns.servers;
+  };
+  using all = std::vector<std::string>;
+  CHECK(servers(R"(,"dnsPolicy":"Default")", {"127.0.0.1", "192.0.2.9"}) == all{"192.0.2.9"});
+  CHECK(servers(R"(,"dnsPolicy":"Default")", {"::1"}) == all{"10.96.0.10"});
+  CHECK(servers(R"(,"hostNetwork":true)", {"127.0.0.1"}) == all{"127.0.0.1"});
+}
+
 TEST_CASE("make: DNS follows the policy") {
   auto dns = [](const std::string& more) { return make_sandbox(one(more), a_node(), 0).dns; };
   CHECK(dns("")
