@@ -27,6 +27,8 @@ void finish_ending(pointer self, const std::string& id, const result<kernel::don
   auto over = self->state.endings.extract(id);
   if (over.empty())
     return; // another order to the runtime was answered before
+  if (!r && self->state.noted.insert("FailedKillPod" + id).second)
+    note(self, true, "FailedKillPod", "error killing container: " + r.error().message);
   for (const auto& then : over.mapped().then)
     then(r);
 }
@@ -199,7 +201,8 @@ void forget_object(pointer self, step_done then) {
   self->ask(s.with->api, client::call{std::move(request)}, client::call_deadline)
     .then(unless_outdated(self, [self, then = std::move(then)](const result<client::called>& r) {
       auto why = r ? failure_in(r->answer) : std::optional(r.error());
-      auto over = !why || why->reason == reason::not_found || why->reason == reason::conflict;
+      // After a conflict it is another pod, which the watch will say, or the write lost a race.
+      auto over = !why || why->reason == reason::not_found;
       self->state.removed = self->state.removed || over;
       then(over ? step_end::look : step_end::pause);
     }));
