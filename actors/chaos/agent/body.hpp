@@ -15,7 +15,7 @@ public:
 
   /// Why it cannot do this kind; empty: it can.
   virtual std::string_view why_not(fault_kind /*kind*/) const { return "it is simulated"; }
-  /// Fills in life, memory, descriptors and threads.
+  /// Fills in life, memory, descriptors, threads and clients.
   virtual void measure(seen_process& /*into*/) const {}
   /// Before the order is answered: all of a fault that can fail.
   virtual result<void> ready(const fault& /*f*/) { return {}; }

@@ -9,6 +9,8 @@
 #include <ctime>
 #include <fcntl.h>
 #include <iostream>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <sstream>
 #include <unistd.h>
@@ -40,6 +42,20 @@ std::uint64_t number_in(const std::string& status, const std::string& name) {
   return at == std::string::npos ? 0 : std::strtoull(&status[at + name.size() + 2], nullptr, 10);
 }
 
+/// Whether the descriptor is a connection to that port which neither end has closed.
+bool has_client(int descriptor, std::uint16_t port) {
+  sockaddr_in6 own{}; // IPv4 has its port at the same place
+  socklen_t size = sizeof(own);
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-reinterpret-cast): the sockets' interface
+  if (getsockname(descriptor, reinterpret_cast<sockaddr*>(&own), &size) != 0
+      || ntohs(own.sin6_port) != port)
+    return false;
+  tcp_info info{};
+  size = sizeof(info);
+  return getsockopt(descriptor, IPPROTO_TCP, TCP_INFO, &info, &size) == 0
+         && info.tcpi_state == TCP_ESTABLISHED;
+}
+
 class host_body final : public body {
 public:
   explicit host_body(host_facts of) : of_(std::move(of)) {}
@@ -63,8 +79,12 @@ public:
     into.life = life_;
     into.memory = number_in(status, "RssAnon") << 10;
     into.threads = static_cast<std::uint32_t>(number_in(status, "Threads"));
-    into.descriptors = static_cast<std::uint32_t>(
-      runtime::names_in(runtime::descriptor{open("/proc/self/fd", O_RDONLY | O_CLOEXEC)}).size());
+    const auto all =
+      runtime::names_in(runtime::descriptor{open("/proc/self/fd", O_RDONLY | O_CLOEXEC)});
+    into.descriptors = static_cast<std::uint32_t>(all.size());
+    into.clients = 0;
+    for (const auto& number : all)
+      into.clients += of_.api_port != 0 && has_client(std::stoi(number), of_.api_port) ? 1 : 0;
   }
 
   result<void> ready(const fault& f) override {

@@ -10,6 +10,7 @@ struct host_facts {
   kernel::role role = kernel::role::node;
   std::string data_dir;
   chaos::seams seams;
+  std::uint16_t api_port = 0; // 0: it serves no API
   /// Makes a master's log write and sync something. Null: it has no log.
   std::function<void()> write_log{};
   std::string runtime_socket{}; // of a node's containerd; empty: it has none

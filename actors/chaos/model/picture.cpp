@@ -17,7 +17,8 @@ seen_process process_in(const json& tree) {
                    .life = tree.value("life", std::uint64_t{0}),
                    .memory = tree.value("memory", std::uint64_t{0}),
                    .descriptors = tree.value("descriptors", 0U),
-                   .threads = tree.value("threads", 0U)};
+                   .threads = tree.value("threads", 0U),
+                   .clients = tree.value("clients", 0U)};
   for (const auto& name : tree.value("lacks", json::array()))
     if (auto kind = kind_named(name.get<std::string>()))
       out.lacks.push_back(*kind);
@@ -67,7 +68,8 @@ json json_of(const seen_process& p) {
   out.update({{"life", p.life},
               {"memory", p.memory},
               {"descriptors", p.descriptors},
-              {"threads", p.threads}});
+              {"threads", p.threads},
+              {"clients", p.clients}});
   for (auto kind : p.lacks)
     out["lacks"].push_back(facts_of(kind).name);
   for (auto f : p.faults) {

@@ -22,6 +22,8 @@ struct seen_process {
   std::uint64_t memory = 0; // resident bytes that no file backs; 0: not measured
   std::uint32_t descriptors = 0;
   std::uint32_t threads = 0;
+  /// Of those descriptors: connections to a master's API whose other end is open.
+  std::uint32_t clients = 0;
   std::vector<fault_kind> lacks{};  // kinds that it cannot do to itself, as without containerd
   std::vector<fault> faults{};      // in force; `lasts` is what remains
   std::vector<seen_actor> actors{}; // empty unless they were asked for

@@ -170,6 +170,7 @@ void master::add_chaos(kernel::tree& to) {
                          chaos_gateway_));
   chaos::host_facts facts{
     .role = kernel::role::master, .data_dir = with_.data_dir, .seams = host_.seams()};
+  facts.api_port = with_.api_port;
   if (!etcd_)
     facts.write_log = [replica = wires_.replica.handle()] {
       kernel::tell(replica, storage::transact{});

@@ -1,5 +1,6 @@
 """Each kind of fault has its effect on a real process, and ends by itself."""
 import calendar
+import contextlib
 import json
 import os
 import pathlib
@@ -9,7 +10,7 @@ import time
 import pytest
 
 from tests.cluster.chaos.orders import PROCESSES, chaos_fixture  # noqa: F401
-from tests.harness import until, within
+from tests.harness import Client, until, within
 
 three_masters = pytest.mark.shape(masters=3, nodes=1)
 WORKERS = ("api/worker-0", "api/worker-1")
@@ -62,6 +63,21 @@ def programs(cluster, process):
     for pid in pids:
         pids.extend(child for child, row in known.items() if row[0] == pid)
     return {pid: known[pid][1:] for pid in pids}
+
+
+@three_masters
+def test_the_survey_tells_open_connections_from_other_descriptors(chaos, cluster):
+    master = cluster.status()["masters"][0]
+
+    def clients():
+        return chaos.survey()[master["name"]]["clients"]
+
+    with contextlib.ExitStack() as stack:
+        for _ in range(100):
+            client = Client(cluster, address=(master["address"], master.get("port", 6443)))
+            stack.enter_context(contextlib.closing(client)).get("/version").ok()
+        assert clients() >= 100
+    until(lambda: clients() < 50, 30, "closed connections are no clients")
 
 
 @three_masters

@@ -15,10 +15,13 @@ constexpr leaks::amounts steady_allowance{64 * mebibyte, 8, 6}; // with a trend
 constexpr leaks::amounts any_allowance{512 * mebibyte, 256, 128};
 constexpr leaks::amounts pod_allowance{mebibyte / 2, 4, 1}; // for each more actor of a node
 
-leaks::amounts amounts_of(const seen_process& p) { return {p.memory, p.descriptors, p.threads}; }
-
 std::uint64_t excess(std::uint64_t now, std::uint64_t before) {
   return now - std::min(now, before);
+}
+
+/// Clients decide how many connections they keep open, this run too.
+leaks::amounts amounts_of(const seen_process& p) {
+  return {p.memory, excess(p.descriptors, p.clients), p.threads};
 }
 
 } // namespace
@@ -75,8 +78,6 @@ std::string leaks::rise(const life& l, std::span<const mark> marks, resource r, 
     allowed += by_trend ? low.front() / 4 : low.front();
   if (!l.master)
     allowed += pod_allowance[r] * excess(merged(part).actors, part.front().actors);
-  else if (r == descriptors)
-    allowed += connections_;
   // Two steps and some noise are no trend: each part has a third of an even share at least.
   auto rests = [grown](auto before, auto after) { return 12 * excess(after, before) < grown; };
   const bool steady = std::ranges::adjacent_find(low, rests) == low.end()

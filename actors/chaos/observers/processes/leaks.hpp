@@ -34,9 +34,6 @@ public:
     bool measured = false;         // any process told its memory
   };
 
-  /// `connections`: by how many the run's own to one master may grow, little by little.
-  explicit leaks(std::uint32_t connections) : connections_(connections) {}
-
   /// A picture under load; a life that has ended is judged. `at`: since the run began.
   std::optional<leak> see(const picture& now, duration at);
   /// Judges the lives that go on. What a process has given back by `last` is no leak.
@@ -69,7 +66,6 @@ private:
   std::string rise(const life& l, std::span<const mark> marks, resource r, bool by_trend,
                    const seen_process* last);
 
-  std::uint32_t connections_;
   std::map<std::string, life> lives_;
   counts counted_;
 };

@@ -128,7 +128,7 @@ private:
 
 class leak_watch final : public observer {
 public:
-  explicit leak_watch(stage& s) : stage_(s), leaks_(s.scenario.workload.clients + 2) {}
+  explicit leak_watch(stage& s) : stage_(s) {}
 
   void calm() override { calm_ = true; }
 

@@ -102,7 +102,7 @@ TEST_CASE("chaos processes: actors that come, go or count anew have not restarte
 std::string leak_of(duration lasts, std::uint64_t seed,
                     const std::function<void(picture&, seen_process&, duration)>& change) {
   random_source random{seed};
-  leaks judge{10};
+  leaks judge;
   picture now;
   for (duration at = 0s; at < lasts; at += 500ms) {
     now = {"other",
@@ -150,7 +150,15 @@ TEST_CASE("chaos processes: what is a leak") {
      [&](auto&, auto& p, auto at) { p.memory += std::min(each(at, 3s), 200U) * mb; }, ""},
     {"a pool fills", 3min,
      [&](auto&, auto& p, auto at) { p.threads += std::min(each(at, 2s), 40U); }, ""},
-    {"the run's connections gather", 3min,
+    {"clients open more and more connections", 3min,
+     [&](auto&, auto& p, auto at) { p.descriptors += p.clients = each(at, 500ms); }, ""},
+    {"it keeps connections that clients have closed", 3min,
+     [&](auto&, auto& p, auto at) {
+       p.clients = 20;
+       p.descriptors += 20 + each(at, 6s);
+     },
+     "keeps descriptors"},
+    {"two steps and some noise", 3min,
      [&](auto&, auto& p, auto at) {
        p.descriptors += 10 * std::min(each(at, 40s), 2U) + each(at, 1min);
      },
