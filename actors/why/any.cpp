@@ -68,7 +68,7 @@ std::optional<finding> object_idle(const facts& f, const json&) {
     .says = "does nothing here: " + f.about.kind.idle,
     .evidence = {"objects of kind " + f.about.kind.name + " are stored only"},
     .change = {
-      "use what has an effect (docs/compatibility.md), or run a controller of your own for it"}};
+      "use what has an effect (docs/differences.md), or run a controller of your own for it"}};
 }
 
 std::optional<finding> budget_blocks(const facts& f, const json& o) {

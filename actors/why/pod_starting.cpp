@@ -180,7 +180,7 @@ std::optional<finding> pod_volume(const facts& f, const json& pod) {
   add_create_missing(pod, missing, out);
   if (missing.empty())
     out.change.push_back(
-      "correct spec.volumes; which kinds of volumes nodes mount is in docs/compatibility.md");
+      "correct spec.volumes; which kinds of volumes nodes mount is in docs/differences.md");
   return out;
 }
 

@@ -96,7 +96,7 @@ void open_some(opener_ptr self, const std::optional<failure>& why) {
   if (why && why->reason != reason::not_found) {
     if (why->reason == reason::forbidden && !std::exchange(s.complained, true))
       std::cerr << "troupe: hollow nodes wait: " << why->message
-                << "; grant it as docs/performance.md says under 'Hollow nodes'" << std::endl;
+                << "; grant it as docs/hollow-nodes.md says" << std::endl;
     return self->after(knock_every, open_more{});
   }
   const auto all = s.of->with.hollow;
