@@ -20,7 +20,7 @@ std::vector<fs::path> made_by(role r) {
   else
     out.insert(out.end(),
                {"containerd", "kubelet", "mounts", "cni", "masters", "devices.json", "cordoned",
-                "dns.sock", "static-pods.yaml", "logs/pods", "logs/containers", "pods/[0-9a-f]*[0-9a-f]"});
+                "static-pods.yaml", "logs/pods", "logs/containers", "pods/[0-9a-f]*[0-9a-f]"});
   out.insert(out.end(), {"host-name", "addresses", "master-hints", "dns.sock"});
   return out;
 }
