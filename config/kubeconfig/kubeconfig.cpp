@@ -88,7 +88,7 @@ result<access> decode_root(const YAML::Node& root, std::string context,
   OR_RETURN(auto user, user_named(root, out.user));
   out.server = text_at(cluster, "server");
   out.server_name = text_at(cluster, "tls-server-name");
-  out.insecure = text_at(cluster, "insecure-skip-tls-verify") == "true";
+  out.insecure = YAML::Node{text_at(cluster, "insecure-skip-tls-verify")}.as<bool>(false);
   out.token = text_at(user, "token");
   OR_RETURN(out.ca_pem, embedded_or_file(cluster, "certificate-authority", base));
   OR_RETURN(out.certificate_pem, embedded_or_file(user, "client-certificate", base));

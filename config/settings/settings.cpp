@@ -1,5 +1,6 @@
 #include "config/settings/settings.hpp"
 
+#include "config/api/quantity.hpp"
 #include "config/base/encoding.hpp"
 #include "config/base/nearest.hpp"
 #include "config/codec/strict.hpp"
@@ -10,8 +11,10 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cerrno>
 #include <fstream>
 #include <sstream>
+#include <system_error>
 #include <yaml-cpp/yaml.h>
 
 extern "C" char** environ; // NOLINT: POSIX names it so
@@ -48,6 +51,17 @@ template <class T> failure unknown_key(std::string_view key) {
           .causes = {{std::string{key}, "FieldValueNotSupported", text}}};
 }
 
+/// auditLogMaxSize counts megabytes, so a quantity there is not a count.
+written in_unit_of(std::string_view key, written value) {
+  if (plain(key) != "auditLogMaxSize" || value.items.size() != 1)
+    return value;
+  auto& text = value.items.front();
+  if (auto bytes = api::quantity::parse(text);
+      bytes && std::isalpha(static_cast<unsigned char>(text.back())) != 0 && bytes->units() > 0)
+    text = std::to_string(((bytes->units() - 1) >> 20) + 1);
+  return value;
+}
+
 /// Sets the field that `key` names; in `up`, a key without prefix goes to `up` itself or to every
 /// template that knows it.
 template <class T> result<void> assign(T& what, std::string_view key, const written& value) {
@@ -59,7 +73,7 @@ template <class T> result<void> assign(T& what, std::string_view key, const writ
     if (r.key != key && (exact || plain(r.key) != key))
       continue;
     found = true;
-    if (auto read_it = read(r.in(what), value); !read_it)
+    if (auto read_it = read(r.in(what), in_unit_of(r.key, value)); !read_it)
       outcome = std::move(read_it);
   }
   if (!found)
@@ -192,9 +206,12 @@ result<void> merge_environment(T& what, const std::map<std::string, std::string>
 result<std::string> read_all(const std::string& file) {
   std::ifstream in{file};
   std::ostringstream out;
-  if (!in || !(out << in.rdbuf()))
+  if (in.peek() != std::ifstream::traits_type::eof())
+    out << in.rdbuf();
+  if (in.fail())
     return failure{.reason = reason::not_found,
-                   .message = "reading the settings file " + file + " failed"};
+                   .message = "reading the settings file " + file
+                              + " failed: " + std::generic_category().message(errno)};
   return out.str();
 }
 

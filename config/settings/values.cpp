@@ -1,5 +1,8 @@
 #include "config/settings/values.hpp"
 
+#include "config/api/quantity.hpp"
+
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <concepts>
@@ -30,6 +33,12 @@ template <class Number> result<Number> number(std::string_view text) {
 
 template <class Number> result<void> read_number(Number& into, const written& from) {
   OR_RETURN(auto text, scalar("a number", from));
+  if (auto amount = api::quantity::parse(text);
+      !number<Number>(text) && amount && amount->whole()
+      && amount->units() < std::numeric_limits<std::int64_t>::max()
+      && text.find_first_of("0123456789") != std::string::npos)
+    if (auto digits = std::to_string(amount->units()); number<Number>(digits))
+      text = digits; // 10Mi, 1e3
   OR_RETURN(into, number<Number>(text));
   return {};
 }
@@ -41,32 +50,31 @@ struct unit {
 constexpr std::array units = {unit{"h", 1h},   unit{"m", 1min}, unit{"s", 1s},
                               unit{"ms", 1ms}, unit{"us", 1us}, unit{"ns", 1ns}};
 
+/// As Go reads them, 1.5h too. A bare number counts seconds.
 result<duration> parse_duration(std::string_view text) {
-  constexpr std::string_view what = "a duration such as 250ms, 10s or 1m30s";
-  auto whole = text;
-  duration out{};
-  if (text.empty())
-    return expected(what, whole);
-  while (!text.empty()) {
-    std::uint32_t count = 0;
-    auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
-    if (error != std::errc{})
-      return expected(what, whole);
-    text.remove_prefix(static_cast<std::size_t>(end - text.data()));
-    auto name = text.substr(0, text.find_first_of("0123456789"));
+  constexpr std::string_view digits = "0123456789.";
+  const auto wrong = expected("a duration such as 250ms, 10s or 1m30s", text);
+  const bool bare = text.find_first_not_of(digits) == std::string_view::npos;
+  api::quantity::wide sum = 0;
+  do {
+    const auto number = text.substr(0, text.find_first_not_of(digits));
+    text.remove_prefix(number.size());
+    const auto name = text.substr(0, text.find_first_of(digits));
     text.remove_prefix(name.size());
-    if (name.empty() && text.empty() && out == duration{})
-      return count * duration{1s}; // a bare number
-    bool known = false;
-    for (const auto& u : units)
-      if (u.name == name) {
-        out += count * u.size;
-        known = true;
-      }
-    if (!known)
-      return expected(what, whole);
-  }
-  return out;
+    const auto count = api::quantity::parse(number);
+    const auto* of = std::ranges::find(units,
+                                       bare                ? "s"
+                                       : name == "\u00b5s" ? "us"
+                                                           : name,
+                                       &unit::name);
+    if (number.find_first_of("0123456789") == std::string_view::npos || !count || of == units.end()
+        || count->units() > duration::max() / of->size)
+      return wrong;
+    sum += count->nano() * of->size.count() / 1'000'000'000;
+  } while (!text.empty());
+  if (sum > duration::max().count())
+    return wrong;
+  return duration{static_cast<duration::rep>(sum)};
 }
 
 template <class Enum> using names = std::vector<std::pair<std::string_view, Enum>>;
@@ -138,15 +146,25 @@ result<std::pair<std::string, std::string>> pair(std::string_view what, const st
 }
 
 result<void> take(std::string& into, const written& from) {
+  if (from.is_list && from.items.size() == 1 && from.items.front().find('=') == std::string::npos) {
+    into = from.items.front(); // the kubelet's clusterDNS: [ADDRESS]
+    return {};
+  }
   OR_RETURN(into, scalar("text", from));
   return {};
 }
 
 result<void> take(bool& into, const written& from) {
   OR_RETURN(auto text, scalar("true or false", from));
-  if (text != "true" && text != "false")
+  // YAML 1.1, as Kubernetes reads files, and what its flags take.
+  constexpr std::array yes{"true", "True", "TRUE", "yes", "Yes", "YES", "on",
+                           "On",   "ON",   "y",    "Y",   "t",   "T",   "1"};
+  constexpr std::array no{"false", "False", "FALSE", "no", "No", "NO", "off",
+                          "Off",   "OFF",   "n",     "N",  "f",  "F",  "0"};
+  const bool is = std::ranges::count(yes, text) > 0;
+  if (!is && std::ranges::count(no, text) == 0)
     return expected("true or false", text);
-  into = text == "true";
+  into = is;
   return {};
 }
 

@@ -3,6 +3,7 @@
 #include "actors/main/join/enter.hpp"
 #include "actors/main/master/masters.hpp"
 #include "config/base/process_names.hpp"
+#include "config/kubeconfig/user.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -32,7 +33,7 @@ result<cluster_client> cluster_client::open(const common_options& common) {
 
 result<cluster_client> cluster_client::of_kubeconfig(const std::string& file) {
   cluster_client out;
-  OR_RETURN(auto access, kubeconfig::load(file));
+  OR_RETURN(auto access, kubeconfig::load_as_user({file}));
   CHECK_RETURN(out.reach(access));
   return out;
 }

@@ -1,6 +1,7 @@
 #include "actors/main/commands/own_access.hpp"
 
 #include "actors/main/master/https_get.hpp"
+#include "config/kubeconfig/user.hpp"
 
 #include <cstdlib>
 #include <filesystem>
@@ -10,21 +11,24 @@ namespace troupe::program {
 result<kubeconfig::access> own_access(const common_options& common, const std::string& file,
                                       const std::string& context) {
   if (!file.empty())
-    return kubeconfig::load(file, context);
+    return kubeconfig::load_as_user({file}, context);
   const char* named = std::getenv("KUBECONFIG");
   std::string all = named == nullptr ? "" : named;
+  std::vector<std::filesystem::path> listed;
   for (std::size_t at = 0; at < all.size();) {
     auto end = std::min(all.find(':', at), all.size());
     auto one = all.substr(at, end - at);
     at = end + 1;
     if (!one.empty() && std::filesystem::exists(one))
-      return kubeconfig::load(one, context);
+      listed.emplace_back(one);
   }
+  if (!listed.empty())
+    return kubeconfig::load_as_user(listed, context);
   const char* home = std::getenv("HOME");
   for (const auto& one : {common.data_dir + "/kubeconfig",
                           std::string{home == nullptr ? "" : home} + "/.kube/config"})
     if (std::filesystem::exists(one))
-      return kubeconfig::load(one, context);
+      return kubeconfig::load_as_user({one}, context);
   return failure{.reason = reason::not_found,
                  .message = "find a kubeconfig: none is in " + common.data_dir
                             + " nor in ~/.kube/config; name it with --kubeconfig or KUBECONFIG"};

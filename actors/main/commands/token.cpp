@@ -4,6 +4,7 @@
 #include "actors/api/http/client.hpp"
 #include "actors/main/program.hpp"
 #include "config/base/encoding.hpp"
+#include "config/kubeconfig/user.hpp"
 #include "config/pki/files.hpp"
 #include "config/settings/values.hpp"
 
@@ -68,7 +69,7 @@ std::string address_of(const kubeconfig::access& as) {
 result<int> create_token(const common_options& common, const token_options& o) {
   OR_RETURN(auto expires, expiry(o.ttl));
   auto file = common.data_dir + "/kubeconfig";
-  auto as = kubeconfig::load(file);
+  auto as = kubeconfig::load_as_user({file});
   if (!as)
     return failure{.reason = as.error().reason,
                    .message =
