@@ -31,8 +31,9 @@ troupe_module(actors_main_address SOURCES address/keepers.cpp address/locate.cpp
 # Founding and joining: the door on a master, and who stands before it.
 troupe_module(actors_main_join
   SOURCES join/token.cpp join/protocol.cpp join/machine.cpp join/ask.cpp join/door.cpp join/enter.cpp
-          join/vacancy.cpp join/again.cpp
-  USES main_address actors_main_master actors_main_up actors_api_front api_auth config_settings config_pki
+          join/vacancy.cpp join/again.cpp join/fitness.cpp join/newcomer.cpp join/holder.cpp join/original.cpp join/claimant.cpp
+  USES main_address netd_surroundings runtime_preflight_survey actors_main_master
+       actors_main_up actors_api_front api_auth config_settings config_pki
        config_kubeconfig config_codec config_api
   LINKS nlohmann_json::nlohmann_json)
 
@@ -49,7 +50,7 @@ troupe_module(actors_main
           node/node_places.cpp node/node_images.cpp node/node_cordon.cpp node/node_network.cpp
           master/backups.cpp node/node.cpp node/node_masters.cpp process/pages.cpp process/trace_page.cpp process/trace_search.cpp process/trace_reader.cpp process/trace_of_all.cpp process/host_process.cpp process/enter.cpp
           master/master_edge.cpp master/master_pages.cpp master/master_tls.cpp
-          master/why_page.cpp process/slow_page.cpp process/output.cpp
+          master/why_page.cpp process/slow_page.cpp process/link_trouble.cpp process/output.cpp
           master/trace_export.cpp process/trace_spans.cpp process/trace_collector.cpp
           commands/processes.cpp commands/cluster.cpp commands/inspect.cpp commands/up_down.cpp commands/readiness.cpp
           node/node_kubelet.cpp node/node_runtime.cpp node/node_wishes.cpp node/hollow.cpp

@@ -35,7 +35,10 @@ std::string address_text(const ASN1_OCTET_STRING* bytes) {
 }
 
 result<void> add_entry(X509_NAME* to, const char* kind, const std::string& value) {
-  if (X509_NAME_add_entry_by_txt(to, kind, MBSTRING_UTF8,
+  // OpenSSL holds MBSTRING_UTF8 to X.520's 64 characters. Kubernetes does not, and names need more.
+  const bool is_long_name =
+    std::string_view{kind} == "CN" && value.size() > 64 && value.starts_with("system:");
+  if (X509_NAME_add_entry_by_txt(to, kind, is_long_name ? V_ASN1_UTF8STRING : MBSTRING_UTF8,
                                  reinterpret_cast<const unsigned char*>(value.data()),
                                  static_cast<int>(value.size()), -1, 0)
       != 1)

@@ -1,5 +1,6 @@
 #include "config/settings/range.hpp"
 
+#include "config/base/dns_names.hpp"
 #include "config/settings/addresses.hpp"
 #include "config/settings/values.hpp"
 
@@ -62,13 +63,6 @@ std::function<bool(const std::string&)> among(std::initializer_list<std::string_
   };
 }
 
-bool is_dns_name(const std::string& text) {
-  return !text.empty() && text.size() <= 63 && text.front() != '-' && text.back() != '-'
-         && std::all_of(text.begin(), text.end(), [](char c) {
-              return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '.';
-            });
-}
-
 bool is_cidr(const std::string& text) { return parse_cidr(text).has_value(); }
 
 } // namespace
@@ -115,7 +109,7 @@ range or_empty(range of) {
 const range any{};
 const range not_zero = number_that("must not be 0", [](auto n) { return n > 0; });
 const range given = text_that("must be given", [](const auto& text) { return !text.empty(); });
-const range dns_name = text_that("must be a DNS name in lower case", is_dns_name);
+const range dns_name = text_that("must be a DNS name in lower case", is_member_name);
 const range address =
   text_that("must be an address", [](const auto& text) { return parse_address(text).has_value(); });
 const range networks_only = text_that("must be networks", is_cidr);

@@ -4,3 +4,4 @@ troupe_module(netd_host
           arp.cpp assigned.cpp command.cpp
   USES config_base
   LINKS PkgConfig::NETLINK)
+troupe_module(netd_surroundings SOURCES surroundings.cpp USES netd_host config_api LINKS PkgConfig::NETLINK)

@@ -84,7 +84,7 @@ result<int> run_as_kube_apiserver(const std::vector<std::string>& flags) {
   OR_RETURN(enters.sets, sets_of_flags(given));
   OR_RETURN(auto with, join::is_member(enters.data_dir)
                          ? join::own_settings<settings::master>(enters)
-                         : join::found(enters));
+                         : join::found(enters, {.insists = true}));
   auto own = with.pki_dir.empty() ? with.data_dir + "/pki" : with.pki_dir;
   CHECK_RETURN(copy_pem(certificates + "/apiserver.crt", own + "/given-serving.crt"));
   CHECK_RETURN(copy_pem(certificates + "/apiserver.key", own + "/given-serving.key"));

@@ -5,6 +5,7 @@
 #include "actors/kubelet/node/limits.hpp"
 #include "actors/main/commands/settings.hpp"
 #include "actors/main/join/enter.hpp"
+#include "actors/main/join/newcomer.hpp"
 #include "actors/main/program.hpp"
 #include "actors/main/upkeep/machine.hpp"
 #include "runtime/preflight/judge.hpp"
@@ -44,6 +45,25 @@ result<T> settings_at_start(const common_options& common, const given_settings& 
                             .sets = set.sets});
 }
 
+/// Nothing when the ranges are free. The defaults only warn: founding avoids them, and the ranges
+/// of a cluster that is yet to be joined are not known.
+std::optional<preflight::finding> judge_ranges(const settings::networks& net, bool is_member) {
+  const auto here = join::look_around();
+  const auto fits = here ? join::check_ranges(net, *here, "") : result<void>{here.error()};
+  if (fits)
+    return std::nullopt;
+  const auto found = fits.error().message.substr(0, fits.error().message.rfind(';'));
+  if (!here)
+    return preflight::finding{preflight::verdict::warn, found, "allow netlink sockets", "ranges"};
+  if (!is_member && join::check_ranges(join::avoid_collisions(net, *here), *here, ""))
+    return preflight::finding{
+      preflight::verdict::warn, found,
+      "founding takes other ranges by itself; a cluster that has these cannot be joined", "ranges"};
+  return preflight::finding{
+    preflight::verdict::fail, found,
+    "move this machine to another network, or found the cluster with other ranges", "ranges"};
+}
+
 void print_findings_as_json(const std::vector<preflight::finding>& all) {
   nlohmann::json out;
   for (const auto& one : all)
@@ -66,20 +86,26 @@ preflight_findings(const common_options& common, std::string role, const given_s
                               "`troupe preflight master` or `troupe preflight node`"};
   preflight::needs wanted;
   kubelet::thresholds least;
+  settings::networks net;
   if (role != "node") {
     OR_RETURN(auto with, settings_at_start<settings::master>(common, set));
     upkeep::add_needs(with, wanted);
+    net = with.net;
   }
   if (role != "master") {
     OR_RETURN(auto with, settings_at_start<settings::node>(common, set));
     OR_RETURN(least, kubelet::thresholds_of(with.eviction_hard));
     upkeep::add_needs(with, wanted);
+    net = with.net;
   }
   auto seen = preflight::survey(wanted);
   auto& disk = seen.disk;
   disk.node_pressure =
     disk.free_bytes < least.disk.of(disk.bytes) || disk.free_inodes < least.inodes.of(disk.inodes);
-  return preflight::judge(wanted, seen);
+  auto out = preflight::judge(wanted, seen);
+  if (auto ranges = judge_ranges(net, data_dir_has(common, "config.yaml")))
+    out.push_back(std::move(*ranges));
+  return out;
 }
 
 void print_findings(const std::vector<preflight::finding>& all) {

@@ -6,6 +6,8 @@
 #include "actors/main/commands/token.hpp"
 #include "actors/main/join/again.hpp"
 #include "actors/main/join/enter.hpp"
+#include "actors/main/join/newcomer.hpp"
+#include "actors/main/join/original.hpp"
 #include "actors/main/master/master.hpp"
 #include "actors/main/node/node.hpp"
 #include "actors/main/process/enter.hpp"
@@ -151,6 +153,14 @@ result<int> or_again(result<int> ended, const char* role, const common_options& 
   return address::start_again(std::move(words));
 }
 
+/// Says so if this is a copy of a member. Starting it again would not help.
+template <class T> bool is_copy(const T& with) {
+  auto original = join::check_original(with);
+  if (!original)
+    std::cerr << "troupe: " << original.error().message << std::endl;
+  return !original;
+}
+
 /// Becomes a member of the cluster if this machine is none yet (kept in --data-dir), then runs.
 result<int> start_master(const common_options& common, const member_options& o) {
   auto enters = enter_options_of(common, o);
@@ -165,6 +175,8 @@ result<int> start_master(const common_options& common, const member_options& o) 
     CHECK_RETURN(address::check_new_virtual_ip(with));
     if (!o.new_cluster) // else it was interrupted before its first start
       CHECK_RETURN(join::check_store(with));
+    if (is_copy(with))
+      return removed_exit_code;
     CHECK_RETURN(renewal::remember_sets(common.data_dir, o.set.sets));
     return begin(with);
   }
@@ -183,6 +195,7 @@ result<int> start_master(const common_options& common, const member_options& o) 
   if (enters.token.empty())
     enters.token = settings::environment()[token_variable];
   OR_RETURN(auto with, join::join_as_master(enters));
+  join::await_api_port(with);
   std::cout << with.data_dir << "/kubeconfig" << std::endl;
   return begin(with);
 }
@@ -208,6 +221,8 @@ result<int> start_node(const common_options& common, const member_options& o) {
     if (!o.join.empty())
       CHECK_RETURN(use_token_again(enters, o));
     OR_RETURN(auto with, join::own_settings<settings::node>(enters));
+    if (is_copy(with))
+      return removed_exit_code;
     auto ended = begin(with);
     if (!ended) // then this is the cause, and says more than a missing file
       CHECK_RETURN(join::check_entered(common.data_dir, with));

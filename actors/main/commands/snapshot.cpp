@@ -3,16 +3,20 @@
 #include "actors/main/commands/settings.hpp"
 #include "actors/main/commands/up_down.hpp"
 #include "actors/main/join/enter.hpp"
+#include "actors/main/join/fitness.hpp"
 #include "actors/main/master/master_parts.hpp"
 #include "actors/main/program.hpp"
 #include "actors/main/upkeep/new_file.hpp"
 #include "actors/storage/restore.hpp"
+#include "config/api/peek.hpp"
+#include "config/codec/json.hpp"
 #include "config/pki/files.hpp"
 #include "config/pki/key.hpp"
 #include "config/pki/ownership.hpp"
 #include "store/mvcc/backup.hpp"
 
 #include <filesystem>
+#include <fstream>
 #include <iostream>
 
 namespace troupe::program {
@@ -79,6 +83,29 @@ result<std::optional<pki::shared_secrets>> kept_secrets(const restore_options& o
   return std::optional{std::move(was)};
 }
 
+/// The ranges that founding chose for that cluster. Restoring says what is wrong with the file.
+std::map<std::string, std::string> ranges_of_snapshot(const std::string& file) {
+  std::string service;
+  std::string pods;
+  store::backup_reader reader{[&](const store::record_ptr& r) {
+    auto take = [&](std::string& into, bool is_it, std::string_view field) {
+      if (into.empty() && is_it && codec::validate_json(r->value))
+        into = api::peek_text(r->value, {"spec", field});
+    };
+    take(service, r->key == "/registry/core/services/default/kubernetes", "clusterIP");
+    take(pods, r->key.starts_with("/registry/core/nodes/"), "podCIDR");
+    return result<void>{};
+  }};
+  std::ifstream in;
+  if (std::error_code ignored; fs::is_regular_file(file, ignored)) // a pipe can be read only once
+    in.open(file, std::ios::binary);
+  std::string piece(1U << 20U, '\0');
+  while (in.read(piece.data(), std::ssize(piece)).gcount() > 0
+         && reader.feed({piece.data(), static_cast<std::size_t>(in.gcount())})) {
+  }
+  return join::ranges_holding(service, pods);
+}
+
 result<int> restore_first_master(const common_options& common, const restore_options& o,
                                  std::uint64_t group) {
   if (join::is_member(common.data_dir) || fs::exists(common.data_dir + "/store"))
@@ -103,7 +130,9 @@ result<int> restore_first_master(const common_options& common, const restore_opt
                                             .jump = o.jump}));
     return {};
   };
-  OR_RETURN(auto with, join::found(enters, {.secrets = std::move(secrets), .fill = fill}));
+  OR_RETURN(auto with, join::found(enters, {.secrets = std::move(secrets),
+                                            .fill = fill,
+                                            .ranges = ranges_of_snapshot(o.file)}));
   print_restored(done, "troupe --data-dir " + with.data_dir + " master");
   return 0;
 }

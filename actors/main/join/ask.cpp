@@ -1,6 +1,8 @@
 #include "actors/main/join/ask.hpp"
 
 #include "actors/api/http/client.hpp"
+#include "actors/main/join/holder.hpp"
+#include "config/codec/base64.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -45,17 +47,19 @@ failure explained(const entry& e, failure why) {
   return why;
 }
 
+/// An empty body only looks.
 result<answer> ask_once(const entry& e, http::client& client, const std::string& body) {
   http::request what{
-    .method = "POST",
-    .target = path,
+    .method = body.empty() ? "GET" : "POST",
+    .target =
+      body.empty() ? std::string{path}.append(look_query).append(text_of(e.asks.role)) : path,
     .fields = {{"Authorization", "Bearer " + e.token}, {"Content-Type", "application/json"}},
     .body = body,
     .from = {}};
   OR_RETURN(auto r, client.ask(what, one_answer));
   if (r.code != 200 || !r.body)
     return refused(r);
-  return read_answer(*r.body);
+  return read_answer(*r.body, !body.empty());
 }
 
 result<answer> ask_patiently(const entry& e, const std::string& body) {
@@ -99,11 +103,26 @@ result<kernel::endpoint> door_of(const std::string& address) {
   return kernel::endpoint{host, port};
 }
 
+result<std::optional<answer>> look_in(const entry& e) {
+  auto said = ask_patiently(e, "");
+  if (said)
+    return std::optional{std::move(*said)};
+  if (said.error().reason == reason::method_not_allowed)
+    return std::optional<answer>{};
+  return explained(e, std::move(said).error());
+}
+
 result<entered> ask_to_enter(const entry& e) {
   OR_RETURN(auto secret, pki::key::generate());
   auto asks = e.asks;
   OR_RETURN(auto wanted, pki::signing_request::make(secret, subject_of(asks)));
   asks.certificate_request = wanted.to_pem();
+  asks.knows_namesakes = true;
+  if (e.former) {
+    OR_RETURN(auto signature, e.former->secret.sign(former_key_text(asks)));
+    asks.former_certificate = e.former->cert.to_pem();
+    asks.former_signature = codec::to_base64(signature);
+  }
   if (auto readable = read_request(encode(asks)); !readable)
     return std::move(readable).error();
   auto said = ask_patiently(e, encode(asks));

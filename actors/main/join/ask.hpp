@@ -11,6 +11,7 @@ struct entry {
   std::string token;
   std::string ca_hash;
   request asks; // without the certificate request: the key is made here and stays here
+  std::optional<pki::credential> former{}; // of a node that has joined before
 };
 struct entered {
   answer said;
@@ -19,6 +20,10 @@ struct entered {
 
 /// HOST or HOST:PORT (6443 when it is missing).
 result<kernel::endpoint> door_of(const std::string& address);
+
+/// The cluster's settings and masters; nothing changes there. None: that master is of an earlier
+/// version. Tries as ask_to_enter does.
+result<std::optional<answer>> look_in(const entry& e);
 
 /// Tries again for a minute while nobody answers or the answer is 429 or 503. The authority that
 /// answers has `ca_hash`, and the certificate is its own and for our key, or this fails.

@@ -3,6 +3,7 @@
 #include "actors/api/auth/authorize.hpp"
 #include "actors/api/http/mapping.hpp"
 #include "actors/kernel/actor.hpp"
+#include "actors/main/join/holder.hpp"
 #include "actors/storage/replica.hpp"
 
 #include <nlohmann/json.hpp>
@@ -23,6 +24,7 @@ struct visit {
   request asks;
   instant deadline{};
   http::responder to;
+  bool looks = false; // then `asks` has only the role
 };
 using visit_ptr = std::shared_ptr<const visit>;
 
@@ -44,17 +46,27 @@ void dismiss(pointer self, const visit& v, const failure& why) {
   v.to.answer(http::failure_response(why));
 }
 
+void answer_with(const http::responder& to, std::string json) {
+  to.answer({.code = 200,
+             .fields = {{"Content-Type", "application/json"}, {"Cache-Control", "no-store"}},
+             .body = share(std::move(json)),
+             .source = {}});
+}
+
+answer about_cluster(const door_dependencies& with, role to) {
+  return {.settings = to == role::master ? with.settings_of_masters : with.settings_of_nodes,
+          .masters = with.masters()};
+}
+
 void hand_over(pointer self, const visit& v) {
   auto& with = self->state.with;
   auto cert = certify(with.secrets->ca, v.asks, self->now(), with.life);
   if (!cert)
     return dismiss(self, v, cert.error());
   bool master = v.asks.role == role::master;
-  answer out{.certificate = cert->to_pem(),
-             .ca = with.secrets->ca.cert().to_pem(),
-             .settings = master ? with.settings_of_masters : with.settings_of_nodes,
-             .masters = with.masters(),
-             .secrets = {}};
+  auto out = about_cluster(with, v.asks.role);
+  out.certificate = cert->to_pem();
+  out.ca = with.secrets->ca.cert().to_pem();
   if (master) {
     // Named among the masters it would think that it founds the cluster.
     std::erase_if(out.masters, [&](const auto& m) { return storage::name_of(m) == v.asks.name; });
@@ -64,10 +76,7 @@ void hand_over(pointer self, const visit& v) {
               << std::endl;
   }
   --self->state.inside;
-  v.to.answer({.code = 200,
-               .fields = {{"Content-Type", "application/json"}, {"Cache-Control", "no-store"}},
-               .body = share(encode(out)),
-               .source = {}});
+  answer_with(v.to, encode(out));
 }
 
 /// The cluster takes one at a time: while another comes in, it is asked again.
@@ -92,6 +101,53 @@ void admit_master(pointer self, const visit_ptr& v) {
     });
 }
 
+void let_in(pointer self, const visit_ptr& v) {
+  if (v->asks.role == role::master)
+    return admit_master(self, v);
+  hand_over(self, *v);
+}
+
+failure too_old(const visit& v, const std::string& who) {
+  return {.reason = reason::already_exists,
+          .message = "join as " + v.asks.name + ": " + who
+                     + " runs an earlier version, which cannot tell a master from a node of the "
+                       "same name; upgrade it first"};
+}
+
+/// A master that does not answer is given the benefit of the doubt.
+void check_versions(pointer self, const visit_ptr& v, std::vector<std::string> masters) {
+  if (masters.empty())
+    return let_in(self, v);
+  const auto name = storage::name_of(masters.back());
+  masters.pop_back();
+  self->ask(self->state.with.namesakes_of(name), program::get_masters{}, 1s)
+    .then([self, v, name, masters](const result<program::masters_are>& r) {
+      if (!r && r.error().reason == reason::not_found)
+        return dismiss(self, *v, too_old(*v, "the master " + name));
+      check_versions(self, v, masters);
+    });
+}
+
+void check_among(pointer self, const visit_ptr& v, const result<client::called>& listed) {
+  if (!listed || listed->answer.code != 200 || !listed->answer.body)
+    return dismiss(self, *v,
+                   {.reason = reason::unavailable,
+                    .message = "the Nodes cannot be listed now",
+                    .retry_after_seconds = 1});
+  const auto& with = self->state.with;
+  const auto nodes = read_nodes(*listed->answer.body);
+  const auto masters = with.masters();
+  if (auto good = check_place(v->asks, shows_former_key(v->asks, with.secrets->ca.cert()), nodes,
+                              with.known(), masters);
+      !good)
+    return dismiss(self, *v, good.error());
+  if (!meets_namesakes(v->asks, nodes, masters))
+    return let_in(self, v);
+  if (!v->asks.knows_namesakes)
+    return dismiss(self, *v, too_old(*v, "this machine"));
+  check_versions(self, v, masters);
+}
+
 void check_visit(pointer self, const visit_ptr& v, const result<client::called>& found) {
   if (!found)
     return dismiss(self, *v, found.error());
@@ -108,20 +164,30 @@ void check_visit(pointer self, const visit_ptr& v, const result<client::called>&
     secret = nlohmann::json::object();
   if (auto good = check(v->shown, secret, v->asks.role, self->now()); !good)
     return dismiss(self, *v, good.error());
+  if (v->looks) {
+    --self->state.inside;
+    return answer_with(v->to, encode(about_cluster(self->state.with, v->asks.role)));
+  }
   if (auto good = check_reservation(secret, v->asks.name); !good)
     return dismiss(self, *v, good.error());
   if (auto good = check_name(v->asks, self->state.with.known()); !good)
     return dismiss(self, *v, good.error());
   if (auto good = certify(self->state.with.secrets->ca, v->asks, self->now()); !good)
     return dismiss(self, *v, good.error()); // before anything is changed
-  if (v->asks.role == role::master)
-    return admit_master(self, v);
-  hand_over(self, *v);
+  api::request r;
+  r.verb = api::verb::list;
+  r.version = "v1";
+  r.resource = "nodes";
+  r.from = authz::internal_user("door");
+  self->ask(self->state.with.api, client::call{std::move(r)}, client::call_deadline)
+    .then([self, v](const result<client::called>& listed) { check_among(self, v, listed); });
 }
 
 /// What can be said without looking anything up.
 result<visit> visit_of(const http::request& what, const http::responder& to, instant now) {
-  if (what.method != "POST")
+  const bool looks =
+    what.method == "GET" && what.target.starts_with(std::string{path}.append(look_query));
+  if (what.method != "POST" && !looks)
     return failure{.reason = reason::method_not_allowed,
                    .message = "the server does not allow this method on the requested resource"};
   constexpr std::string_view scheme = "Bearer ";
@@ -131,6 +197,12 @@ result<visit> visit_of(const http::request& what, const http::responder& to, ins
   if (!t)
     return failure{.reason = reason::unauthorized,
                    .message = "Unauthorized: show a bootstrap token"};
+  if (looks)
+    return visit{std::move(*t),
+                 {.role = what.target.ends_with(text_of(role::master)) ? role::master : role::node},
+                 now,
+                 to,
+                 true};
   if (what.body.size() > max_body)
     return failure{.reason = reason::too_large,
                    .message = "read the request to join: it is too large"};
@@ -138,8 +210,16 @@ result<visit> visit_of(const http::request& what, const http::responder& to, ins
   return visit{std::move(*t), std::move(asks), now + admit_within, to};
 }
 
+bool is_linked_user(const door_dependencies& with, const std::string& user) {
+  return std::ranges::any_of(with.known(), [&](const known_member& k) {
+    return k.linked && subject_of({.role = k.role, .name = k.name}).who.name == user;
+  });
+}
+
 void knock(pointer self, const knocked& m) {
   auto& s = self->state;
+  if (m.what->method == "GET" && m.what->target == std::string{path} + linked_query)
+    return answer_with(m.to, is_linked_user(s.with, m.user) ? "true" : "false");
   if (s.inside >= at_once)
     return m.to.answer(http::failure_response({.reason = reason::too_many_requests,
                                                .message = "too many machines are joining",

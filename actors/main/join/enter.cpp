@@ -5,6 +5,8 @@
 #include "actors/main/certificates/master_files.hpp"
 #include "actors/main/join/ask.hpp"
 #include "actors/main/join/machine.hpp"
+#include "actors/main/join/newcomer.hpp"
+#include "actors/main/join/original.hpp"
 #include "actors/main/join/vacancy.hpp"
 #include "actors/main/master/masters.hpp"
 #include "actors/main/up/files.hpp"
@@ -36,14 +38,6 @@ std::string others(const std::vector<std::string>& all, const std::string& own) 
   return out;
 }
 
-/// What the program proposes for this machine, and the user may override.
-std::string proposal(role r, const std::string& address) {
-  auto out = "name: " + host_name() + "\nbindAddress: 0.0.0.0\n";
-  if (r == role::master)
-    return out + "advertiseAddress: " + address + "\n";
-  return out + "nodeIP: " + address + "\nbalancerAddress: 127.0.0.1:6443\n";
-}
-
 template <class T>
 result<T> load(const enter_options& o, const std::string& given,
                std::vector<std::string> decided = {}) {
@@ -57,6 +51,7 @@ result<T> load(const enter_options& o, const std::string& given,
 }
 
 template <class T> result<void> remember(const T& what) {
+  std::ignore = check_same_machine(what.data_dir); // notes it; a start refuses a copy
   return pki::write_file(config_file(what.data_dir), settings::dump(what), pki::secrecy::secret);
 }
 
@@ -67,12 +62,6 @@ std::string pki_dir(const auto& with) {
 std::string with_port(const std::string& host, std::uint16_t port) {
   return (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":"
          + std::to_string(port);
-}
-
-failure no_address() {
-  return {.reason = reason::bad_request,
-          .message = "find this machine's address: it has no default route; give it with --set "
-                     "advertiseAddress=ADDRESS (of a node: nodeIP)"};
 }
 
 result<void> check_options(const enter_options& o) {
@@ -105,7 +94,13 @@ request request_of(const settings::node& wanted) {
           .address = wanted.address,
           .link_port = 0,
           .number = 0,
-          .certificate_request = {}};
+          .certificate_request = {},
+          .port = wanted.port,
+          .secret = machine_secret(wanted.data_dir)};
+}
+
+template <class T> loader<T> loader_of(const enter_options& o) {
+  return [&o](const std::string& given) { return load<T>(o, given); };
 }
 
 /// What the cluster answered.
@@ -114,22 +109,35 @@ struct admission {
   std::string given; // what this machine proposes for itself
   entered in;
   std::string masters; // the setting
+  std::string secret;  // of a node
 };
 template <class T> result<admission> ask_for(role r, const enter_options& o) {
   CHECK_RETURN(check_options(o));
   OR_RETURN(auto door, door_of(o.address));
-  auto given = proposal(r, own_address_towards(door));
+  OR_RETURN(auto first, first_settings(loader_of<T>(o)));
+  CHECK_RETURN(check_vacant(r, first.data_dir, pki_dir(first), o.ca_hash));
+  entry e{.at = door, .token = o.token, .ca_hash = o.ca_hash, .asks = {.role = r}};
+  OR_RETURN(auto told, look_in(e));
+  OR_RETURN(auto given, propose(first, door, told ? &*told : nullptr));
   if (r == role::master)
     given += "memberNumber: " + std::to_string(pki::random_number()) + "\n";
-  OR_RETURN(auto wanted, load<T>(o, given));
+  OR_RETURN(auto wanted, load<T>(o, told.value_or(answer{}).settings + given));
   if constexpr (std::is_same_v<T, settings::master>)
     CHECK_RETURN(renewal::check_names(wanted));
-  CHECK_RETURN(check_vacant(r, wanted.data_dir, pki_dir(wanted), o.ca_hash));
-  OR_RETURN(
-    auto in,
-    ask_to_enter({.at = door, .token = o.token, .ca_hash = o.ca_hash, .asks = request_of(wanted)}));
+  if (told)
+    CHECK_RETURN(check_fit(wanted, door, *told));
+  e.asks = request_of(wanted);
+  if (auto former = pki::load_credential(pki_dir(wanted), up::node_credential_name);
+      former && r == role::node)
+    e.former = std::move(*former);
+  OR_RETURN(auto in, ask_to_enter(e));
+  if (!told) {
+    OR_RETURN(auto known, load<T>(o, in.said.settings + given));
+    CHECK_RETURN(check_fit(known, door, in.said));
+  }
   auto masters = "masters=" + others(in.said.masters, r == role::master ? wanted.name : "");
-  return admission{std::move(door), std::move(given), std::move(in), std::move(masters)};
+  return admission{std::move(door), std::move(given), std::move(in), std::move(masters),
+                   e.asks.secret};
 }
 
 } // namespace
@@ -174,10 +182,8 @@ template result<settings::master> own_settings(const enter_options& o);
 template result<settings::node> own_settings(const enter_options& o);
 
 result<settings::master> found(const enter_options& o, founding begins) {
-  auto address = own_address();
-  OR_RETURN(auto with, load<settings::master>(o, proposal(role::master, address)));
-  if (with.reached_at().empty() || with.reached_at() == "0.0.0.0")
-    return no_address();
+  OR_RETURN(auto with,
+            settle_founder(loader_of<settings::master>(o), begins.ranges, begins.insists));
   CHECK_RETURN(address::check_new_virtual_ip(with));
   with.masters = {{with.name, with_port(with.reached_at(), with.link_port)}};
   CHECK_RETURN(renewal::check_names(with));
@@ -231,6 +237,7 @@ result<settings::node> join_as_node(const enter_options& o) {
               {a.masters, "token=", "apiEndpoint=" + with_port(a.door.host, a.door.port)}));
   auto dir = pki_dir(with);
   auto again = is_of_former_node(dir);
+  CHECK_RETURN(keep_secret(with.data_dir, a.secret));
   if (again || !pki::is_taken(dir + "/ca.crt"))
     CHECK_RETURN(pki::write_file(dir + "/ca.crt", a.in.said.ca, pki::secrecy::open));
   CHECK_RETURN(again ? pki::replace(a.in.own, dir, up::node_credential_name)

@@ -43,8 +43,11 @@ struct founding {
   std::optional<pki::shared_secrets> secrets{}; // of another cluster; none: pkiDir's, or new ones
   /// Makes the store; called before anything else is written. Empty: the master makes it.
   std::function<result<void>(const settings::master&)> fill{};
+  std::map<std::string, std::string> ranges{}; // settings that the store's addresses need
+  bool insists = false; // on an address or range that cannot work on this machine
 };
-/// A cluster of one master. Fails before it writes anything when another's files are in the way.
+/// A cluster of one master. Fails before it writes anything when another's files are in the way,
+/// or when its name, address or ranges cannot work (newcomer.hpp).
 result<settings::master> found(const enter_options& o, founding begins = {});
 /// After a first start that failed before it made a store: removes the settings that `found` saved,
 /// so that the next try does not inherit their mistake. The keys stay, and are used then.

@@ -13,7 +13,8 @@ std::string host_name() {
   if (gethostname(text, sizeof(text) - 1) != 0)
     return {};
   std::string out{text};
-  out = out.substr(0, out.find('.'));
+  if (out.ends_with('.'))
+    out.pop_back();
   for (auto& c : out)
     c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   return out;

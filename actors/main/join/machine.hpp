@@ -7,7 +7,7 @@
 
 namespace troupe::join {
 
-/// The host's name up to its first dot, in lower case.
+/// The host's whole name, in lower case.
 std::string host_name();
 /// The source address of a packet to there (nothing is sent); empty: there is no way.
 std::string own_address_towards(const kernel::endpoint& to);

@@ -1,6 +1,7 @@
 #include "actors/main/join/protocol.hpp"
 
 #include "actors/main/join/machine.hpp"
+#include "config/base/dns_names.hpp"
 #include "config/codec/json.hpp"
 #include "config/pki/jwt.hpp"
 
@@ -22,11 +23,6 @@ result<std::string> text_at(const json& tree, const char* key) {
   return found->get<std::string>();
 }
 
-bool is_label(const std::string& text) {
-  return !text.empty() && text.size() <= 63 && text.front() != '-' && text.back() != '-'
-         && text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == std::string::npos;
-}
-
 result<json> read_tree(std::string_view body) {
   OR_RETURN(auto tree, codec::read_json(body));
   if (!tree.is_object())
@@ -44,7 +40,13 @@ std::string encode(const request& r) {
   if (r.role == role::master) {
     out["linkPort"] = r.link_port;
     out["memberNumber"] = r.number;
+  } else {
+    out.update({{"port", r.port},
+                {"secret", r.secret},
+                {"formerCertificate", r.former_certificate},
+                {"formerSignature", r.former_signature}});
   }
+  out["namesakes"] = r.knows_namesakes;
   return out.dump();
 }
 
@@ -66,12 +68,19 @@ result<request> read_request(std::string_view body) {
   if (role != text_of(role::master) && role != text_of(role::node))
     return malformed("role must be master or node");
   out.role = role == text_of(role::master) ? role::master : role::node;
-  if (!is_label(out.name))
-    return malformed("name must be a DNS label: small letters, digits and '-', at most 63");
+  if (!is_member_name(out.name))
+    return malformed("name must have " + std::string{member_name_rule});
   if (!is_address(out.address))
     return malformed("address must be an IP address");
-  if (out.role == role::node)
+  out.knows_namesakes = tree.value("namesakes", json{}) == true;
+  if (out.role == role::node) {
+    if (const auto own = tree.value("port", json{}); own.is_number_unsigned() && own <= 65535)
+      out.port = own.get<std::uint16_t>();
+    out.secret = text_at(tree, "secret").value_or({});
+    out.former_certificate = text_at(tree, "formerCertificate").value_or({});
+    out.former_signature = text_at(tree, "formerSignature").value_or({});
     return out;
+  }
   auto found = tree.find("linkPort");
   auto port = found != tree.end() && found->is_number_integer() ? found->get<std::int64_t>() : 0;
   if (port < 1 || port > 65535)
@@ -86,11 +95,13 @@ result<request> read_request(std::string_view body) {
   return out;
 }
 
-result<answer> read_answer(std::string_view body) {
+result<answer> read_answer(std::string_view body, bool whole) {
   OR_RETURN(auto tree, read_tree(body));
   answer out;
-  OR_RETURN(out.certificate, text_at(tree, "certificate"));
-  OR_RETURN(out.ca, text_at(tree, "ca"));
+  if (whole) {
+    OR_RETURN(out.certificate, text_at(tree, "certificate"));
+    OR_RETURN(out.ca, text_at(tree, "ca"));
+  }
   OR_RETURN(out.settings, text_at(tree, "settings"));
   auto masters = tree.value("masters", json::array());
   for (const auto& m : masters)
@@ -107,10 +118,15 @@ result<void> check_name(const request& r, const std::vector<known_member>& known
   for (const auto& k : known) {
     if (k.name != r.name || k.role != r.role || (!k.linked && !k.voter))
       continue;
+    const auto removal = r.role == role::master
+                           ? "run `troupe member remove " + r.name + "` on another master"
+                           : "run `kubectl delete node " + r.name + "`";
     return failure{.reason = reason::already_exists,
                    .message = "join as " + r.name + ": a member of that name "
                               + (k.linked ? "is there" : "is one of the masters")
-                              + "; choose another with --set name=NAME"};
+                              + "; choose another with --set name=NAME. If this machine replaces "
+                                "that one, stop that one, "
+                              + removal + " and join again"};
   }
   return {};
 }

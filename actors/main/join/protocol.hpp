@@ -11,6 +11,10 @@
 namespace troupe::join {
 
 inline constexpr auto path = "/troupe/join";
+/// GET with a token and "master" or "node" behind this: `settings` and `masters` of the answer.
+inline constexpr std::string_view look_query = "?look=";
+/// GET with a member's certificate: "true" if that member is running and linked, else "false".
+inline constexpr auto linked_query = "?linked=";
 
 /// A machine asks to be let in. It keeps its key; `certificate_request` is signed by it.
 struct request {
@@ -20,6 +24,12 @@ struct request {
   std::uint16_t link_port = 0;     // of a master
   std::uint64_t number = 0;        // of a master: drawn at random, not 0 (storage::member_of)
   std::string certificate_request; // PEM
+  // Earlier versions send none of these.
+  bool knows_namesakes = false;     // its links tell a master from a node of the same name
+  std::uint16_t port = 0;           // of a node: its kubelet's
+  std::string secret{};             // of a node: its machine's (holder.hpp)
+  std::string former_certificate{}; // of a node that has joined before; PEM
+  std::string former_signature{};   // by that one's key; base64
   bool operator==(const request&) const = default;
 };
 
@@ -35,9 +45,10 @@ struct answer {
 
 std::string encode(const request& r);
 std::string encode(const answer& a);
-/// Fails with bad_request: malformed, a name that is no DNS label, an address that is none.
+/// Fails with bad_request: malformed, a name that is no DNS subdomain, an address that is none.
 result<request> read_request(std::string_view body);
-result<answer> read_answer(std::string_view body);
+/// `whole`: else the certificates may be missing.
+result<answer> read_answer(std::string_view body, bool whole = true);
 
 /// Somebody who is in already.
 struct known_member {

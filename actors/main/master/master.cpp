@@ -145,6 +145,7 @@ void master::leave(caf::actor_system& system) {
 
 result<int> master::run(bool schedules, address::follower* own) {
   checks_.push_back(ports_check(with_.reached_at(), {with_.api_port, with_.link_port}));
+  checks_.push_back(host_.link_check());
   OR_RETURN(auto t, tree(schedules));
   add_debugger(t);
   add_chaos(t);

@@ -88,6 +88,12 @@ kernel::child master::door() {
                                   out.push_back(m.name + "=" + m.address);
                                 return out;
                               }};
+  d.namesakes_of = [this](const std::string& name) {
+    return host_.links().import <masters_actor>(name, join::namesakes_portal);
+  };
+  host_.links().offer(
+    kernel::portal{join::namesakes_portal, wires_.masters.handle()}.accept<get_masters>(
+      {kernel::role::master}));
   return {.name = "door",
           .spawn = [d](const kernel::place& at) { return join::spawn_door(at, d); },
           .slot = door_.slot()};

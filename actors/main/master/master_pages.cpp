@@ -44,9 +44,9 @@ trace_of_all_dependencies master::trace_everywhere() {
 }
 
 std::vector<front::page_entry> master::pages() {
-  auto knock = [door = door_.handle()](const http::request& what, const api::user&,
+  auto knock = [door = door_.handle()](const http::request& what, const api::user& who,
                                        const http::responder& to) {
-    kernel::tell(door, join::knocked{std::make_shared<const http::request>(what), to});
+    kernel::tell(door, join::knocked{std::make_shared<const http::request>(what), to, who.name});
   };
   auto out = process_pages(
     host_.process(), host_.archive(),

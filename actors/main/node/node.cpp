@@ -14,6 +14,8 @@
 #include "actors/kubelet/server/gate.hpp"
 #include "actors/kubelet/server/server.hpp"
 #include "actors/main/address/keepers.hpp"
+#include "actors/main/join/claimant.hpp"
+#include "actors/main/join/enter.hpp"
 #include "actors/main/master/renewal/keeper.hpp"
 #include "actors/main/node/hollow.hpp"
 #include "actors/main/node/node_cordon.hpp"
@@ -23,6 +25,7 @@
 #include "actors/main/node/node_places.hpp"
 #include "actors/main/process/host_process.hpp"
 #include "actors/main/process/pages.hpp"
+#include "actors/main/process/version.hpp"
 #include "actors/main/up/files.hpp"
 #include "actors/main/up/hollow_names.hpp"
 #include "actors/main/upkeep/machine.hpp"
@@ -98,6 +101,7 @@ private:
   result<kernel::child> hollow_child();
   kernel::child chaos_child();
   kernel::child checkup_child();
+  result<join::claimant> claimant();
   http::response import_image(const http::request& what);
   void be_called(const std::string& name);
 
@@ -105,6 +109,7 @@ private:
   node_wishes wishes_;
   secrets secrets_;
   board<std::string> next_name_;
+  board<bool> replaced_;
   std::shared_ptr<board<std::optional<pki::credential>>> own_ =
     std::make_shared<board<std::optional<pki::credential>>>();
   renewal::certificates_ptr certificates_ = std::make_shared<renewal::certificates_board>(
@@ -375,14 +380,28 @@ kernel::child node::checkup_child() {
                          .changed = tell_kubelet_});
 }
 
+/// No child for the nodes of `troupe up`, and for others that never joined.
+result<join::claimant> node::claimant() {
+  if (!join::is_member(with_.data_dir) || with_.api_endpoint.empty())
+    return join::claimant{.servers = masters_->servers()};
+  auto lost = [this](const std::string& why) {
+    std::cerr << "troupe: " << why << std::endl;
+    replaced_.set(true);
+    host_.stop();
+  };
+  return join::make_claimant(
+    {with_.name, with_.data_dir, &host_.links(), masters_->servers(), lost});
+}
+
 result<kernel::tree> node::tree() {
   OR_RETURN(auto kubelet, kubelet_tree());
   OR_RETURN(auto network, network_child());
   OR_RETURN(auto certificates, keeper());
+  OR_RETURN(auto claim, claimant());
   kernel::tree out;
   out.children = {
     {.name = "api",
-     .spawn = [known = masters_->servers()](
+     .spawn = [known = claim.servers](
                 const kernel::place& at) { return client::spawn_failover(at, known); },
      .slot = api_.slot()},
     masters_->follower([this](const std::string& name) { be_called(name); }),
@@ -391,6 +410,8 @@ result<kernel::tree> node::tree() {
     {.name = "informers", .spawn = kernel::subtree(informers())},
     std::move(network),
     {.name = "kubelet", .spawn = kernel::subtree(std::move(kubelet))}};
+  if (claim.child.spawn)
+    out.children.push_back(claim.child);
   if (dns_.server)
     out.children.push_back(names_child());
   if (up::has_hollow_nodes(with_)) {
@@ -409,6 +430,7 @@ result<int> node::run(address::follower* own) {
   CHECK_RETURN(start_runtime(with_, runtime_));
   host_.links().offer(portal_of(trace_.handle()));
   host_.links().offer(usage::meter_portal(meter_.handle()));
+  checks_.push_back(host_.link_check());
   CHECK_RETURN(host_.links().start(std::nullopt));
   OR_RETURN(masters_, node_masters::start(with_, secrets_.ca_pem, host_.links()));
   CHECK_RETURN(start_https());
@@ -423,6 +445,8 @@ result<int> node::run(address::follower* own) {
   t.children.push_back(checkup_child());
   auto code = host_.run(std::move(t));
   checkup_.stop();
+  if (replaced_.get())
+    code = removed_exit_code;
   https_->stop(1s);
   network_pool_.reset(); // waits for the work under way
   if (pods_stay(runtime_))

@@ -3,6 +3,7 @@
 #include "actors/api/http/client.hpp"
 #include "actors/main/master/https_get.hpp"
 #include "actors/main/process/version.hpp"
+#include "config/base/dns_names.hpp"
 #include "config/kubeconfig/kubeconfig.hpp"
 #include "config/settings/values.hpp"
 
@@ -80,8 +81,9 @@ result<node_wishes> wishes_of(const settings::node& with) {
   auto& k = out.values;
   OR_RETURN(k.node, node_settings_of(with));
   k.data_dir = with.data_dir;
-  k.cgroup_root =
-    with.cgroup_root.empty() ? "/troupe/" + with.cluster + "/" + with.name : with.cgroup_root;
+  k.cgroup_root = with.cgroup_root.empty()
+                    ? "/troupe/" + with.cluster + "/" + fitted_name(with.name, 63)
+                    : with.cgroup_root;
   k.pod_logs = with.pod_logs;
   k.pulls =
     with.serialize_pulls ? engine::pulls::one_by_one : engine::pulls{with.max_parallel_pulls};

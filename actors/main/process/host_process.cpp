@@ -61,7 +61,7 @@ host_process::host_process(const host_options& o)
   auto transport =
     seams_.transport({.credential = o.credential, .newest = o.newest, .ca_pem = o.ca_pem});
   links_ = std::make_unique<kernel::links>(
-    process_, link_types(), std::move(transport),
+    process_, link_types(), watched(std::move(transport), trouble_),
     kernel::link_settings{
       .heartbeat = o.link.heartbeat,
       .lost_after = o.link.dead_after,
@@ -83,6 +83,10 @@ host_process::~host_process() {
 }
 
 void host_process::stop() const { eventfd_write(stop_, 1); }
+
+checkup::check host_process::link_check() const {
+  return {"links", [of = trouble_] { return of->findings(std::chrono::steady_clock::now()); }};
+}
 
 int host_process::run(kernel::tree t,
                       const std::function<void(caf::actor_system&)>& before_stopping) {

@@ -6,6 +6,7 @@
 #include "actors/kernel/links/links.hpp"
 #include "actors/kernel/process.hpp"
 #include "actors/kernel/supervision/supervisor.hpp"
+#include "actors/main/process/link_trouble.hpp"
 #include "actors/main/process/trace_reader.hpp"
 #include "actors/trace/archive.hpp"
 #include "config/base/board.hpp"
@@ -51,6 +52,8 @@ public:
   kernel::links& links() { return *links_; }
   const std::shared_ptr<traces::archive>& archive() const { return archive_; }
   const chaos::seams& seams() const { return seams_; }
+  /// Why masters cannot be reached.
+  checkup::check link_check() const;
   kernel::place root() const { return {.process = process_}; }
 
   /// Starts the tree and waits for a signal or a fatal death; stops the tree in order after a
@@ -72,6 +75,7 @@ private:
   int stop_ = -1;  // likewise
   std::atomic<bool> removed_{false};
   chaos::seams seams_;
+  std::shared_ptr<link_trouble> trouble_ = std::make_shared<link_trouble>();
   config config_;
   std::unique_ptr<caf::actor_system> system_;
   kernel::process_ptr process_;

@@ -123,7 +123,7 @@ TEST_CASE("settings: of `up`, a plain key goes to whoever knows it, a prefix to 
 
 TEST_CASE("settings: values that do not fit their type are refused with the key") {
   for (const auto* line :
-       {"securePort: 65536", "securePort: x", "anonymousAuth: yes", "nodeMonitorPeriod: 5 parsecs",
+       {"securePort: 65536", "securePort: x", "anonymousAuth: ja", "nodeMonitorPeriod: 5 parsecs",
         "nodeMonitorPeriod: ''", "serviceNodePortRange: 30000", "masters: [a]", "name: [a, b]",
         "nodeMonitorPeriod: -1s"}) {
     CAPTURE(line);
@@ -220,3 +220,24 @@ TEST_CASE("settings: text that is no YAML mapping is refused") {
 
 } // namespace
 } // namespace troupe::settings
+
+TEST_CASE("settings: the spellings of YAML and of the kubelet") {
+  auto read = [](const std::string& line) { return parse<master>("dataDir: /x\n" + line); };
+  for (const auto& [other, plain] : {std::pair{"anonymousAuth: Yes", "anonymousAuth: true"},
+                                     {"anonymousAuth: off", "anonymousAuth: false"},
+                                     {"traceSize: 1.5Gi", "traceSize: 1610612736"},
+                                     {"snapshotEntries: 1e3", "snapshotEntries: 1000"},
+                                     {"auditLogMaxSize: 10Mi", "auditLogMaxSize: 10"},
+                                     {"electionTimeout: 1.5s", "electionTimeout: 1s500ms"},
+                                     {"electionTimeout: 2.5", "electionTimeout: 2500ms"},
+                                     {"clusterDNS: [10.96.0.9]", "clusterDNS: 10.96.0.9"}}) {
+    const std::string spelled = other;
+    CAPTURE(spelled);
+    REQUIRE(read(spelled));
+    CHECK(dump(*read(spelled)) == dump(*read(plain)));
+  }
+  for (const auto* line :
+       {"traceSize: 100m", "traceSize: -1Ki", "traceSize: 9Ei", "securePort: 1Mi",
+        "electionTimeout: 1.2.3s", "electionTimeout: 9999999h", "traceRetention: 1m5"})
+    CHECK_MESSAGE(!read(line), line);
+}

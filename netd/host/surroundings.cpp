@@ -1,0 +1,95 @@
+#include "netd/host/surroundings.hpp"
+
+#include "config/api/cluster_addresses.hpp"
+#include "netd/host/netlink.hpp"
+#include "netd/host/route.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <ifaddrs.h>
+#include <linux/rtnetlink.h>
+#include <net/if.h>
+#include <netdb.h>
+
+namespace troupe::host {
+namespace {
+
+/// Troupe's bridge, and the interfaces of the usual CNI plugins.
+bool is_of_pods(std::string_view interface) {
+  constexpr std::array names{"cbr0",   "cni0",  "flannel", "cali",
+                             "cilium", "tunl0", "weave",   "kube-"};
+  return std::ranges::any_of(names, [&](const char* n) { return interface.starts_with(n); });
+}
+
+result<void> add_addresses(surroundings& to) {
+  ifaddrs* first = nullptr;
+  if (getifaddrs(&first) != 0)
+    return system_failure("list this machine's addresses", errno);
+  const std::unique_ptr<ifaddrs, call<freeifaddrs>> all{first};
+  for (const auto* a = first; a != nullptr; a = a->ifa_next) {
+    std::array<char, NI_MAXHOST> text{};
+    if (a->ifa_addr != nullptr && (a->ifa_flags & IFF_UP) != 0 && !is_of_pods(a->ifa_name)
+        && getnameinfo(a->ifa_addr, sizeof(sockaddr_in6), text.data(), text.size(), nullptr, 0,
+                       NI_NUMERICHOST)
+             == 0)
+      to.addresses.push_back({text.data(), a->ifa_name});
+  }
+  return {};
+}
+
+void add_route(rtnl_route* r, surroundings& to) {
+  auto* hop = rtnl_route_nexthop_n(r, 0);
+  std::array<char, IF_NAMESIZE> name{};
+  if (hop == nullptr || rtnl_route_get_table(r) != RT_TABLE_MAIN
+      || rtnl_route_get_type(r) != RTN_UNICAST || rtnl_route_get_protocol(r) == route_protocol
+      || if_indextoname(static_cast<unsigned>(rtnl_route_nh_get_ifindex(hop)), name.data())
+           == nullptr
+      || is_of_pods(name.data()))
+    return;
+  std::array<char, 64> text{};
+  auto* gateway = rtnl_route_nh_get_gateway(hop);
+  to.routes.push_back({nl_addr2str(rtnl_route_get_dst(r), text.data(), text.size()), name.data(),
+                       gateway != nullptr});
+  if (gateway != nullptr)
+    to.routes.push_back({nl_addr2str(gateway, text.data(), text.size()), name.data()});
+}
+
+} // namespace
+
+result<surroundings> survey_surroundings() {
+  surroundings out;
+  CHECK_RETURN(add_addresses(out));
+  OR_RETURN(auto socket, open_netlink());
+  nl_cache* raw = nullptr;
+  if (const int rc = rtnl_route_alloc_cache(socket.get(), AF_INET, 0, &raw); rc < 0)
+    return netlink_failure("list routes", rc);
+  const nl_cache_ptr cache{raw};
+  for (auto* item = nl_cache_get_first(raw); item != nullptr; item = nl_cache_get_next(item))
+    add_route(reinterpret_cast<rtnl_route*>(item), out);
+  return out;
+}
+
+std::vector<collision> collisions(const std::string& range, const surroundings& of) {
+  using api::ipv4_range;
+  std::vector<collision> out;
+  const auto ours = ipv4_range::parse(range);
+  auto holds = [&](const std::string& text) {
+    const auto other = ipv4_range::parse(text);
+    return ours && other && ours->holds(*other);
+  };
+  for (const auto& a : of.addresses)
+    if (holds(a.is))
+      out.push_back({"the address " + a.is + " of " + a.interface});
+  for (const auto& server : of.name_servers)
+    if (holds(server))
+      out.push_back({"the name server " + server});
+  for (const auto& r : of.routes)
+    if (const auto to = ipv4_range::parse(r.to);
+        ours && to && to->bits >= 8 && (holds(r.to) || to->holds(*ours)))
+      out.push_back({"the route to " + r.to + " on " + r.interface, r.by_gateway && !holds(r.to)});
+  std::ranges::stable_partition(out, [](const collision& c) { return !c.possible; });
+  return out;
+}
+
+} // namespace troupe::host
