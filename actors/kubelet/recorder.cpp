@@ -3,6 +3,7 @@
 #include "actors/kernel/actor.hpp"
 #include "actors/kubelet/requests.hpp"
 #include "config/api/json_text.hpp"
+#include "config/base/dns_names.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -109,7 +110,7 @@ void send(recorder_pointer self, const happened& e) {
     json body = {{"count", r.count}, {"lastTimestamp", api::format_time(self->now())}};
     request = patch_request(user, {"", "events", ns, r.name}, {}, text_of(body));
   } else {
-    r.name = e.name + "." + digits(s.random());
+    r.name = fitted_name(e.name, 230) + "." + digits(s.random());
     r.count = 1;
     r.created = true;
     request = create_request(user, {"", "events", ns, {}},

@@ -1,6 +1,7 @@
 #include "actors/kubelet/node/status.hpp"
 
 #include "config/api/quantity.hpp"
+#include "config/base/dns_names.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -241,7 +242,7 @@ runtime::group_to_limit limits_of_all(const node_settings& settings,
 }
 
 json new_node(const node_settings& settings, const runtime::machine_facts& machine) {
-  json labels = {{"kubernetes.io/hostname", settings.name},
+  json labels = {{"kubernetes.io/hostname", fitted_name(settings.name, 63)},
                  {"kubernetes.io/os", "linux"},
                  {"kubernetes.io/arch", machine.architecture},
                  {"beta.kubernetes.io/os", "linux"},

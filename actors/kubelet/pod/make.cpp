@@ -2,6 +2,7 @@
 
 #include "actors/kubelet/node/status.hpp"
 #include "actors/kubelet/pod/huge_pages.hpp"
+#include "config/base/dns_names.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -12,6 +13,7 @@ namespace troupe::kubelet {
 namespace {
 
 constexpr std::size_t longest_hostname = 63;
+constexpr std::size_t longest_file_name = 255;
 
 void append_new(std::vector<std::string>& to, const std::vector<std::string>& more) {
   std::set<std::string> there(to.begin(), to.end());
@@ -82,11 +84,14 @@ runtime::string_map labels_of(const pod& p) {
 } // namespace
 
 std::string log_directory(const pod& p, const node_facts& node) {
-  return node.log_root + "/" + p.meta.ns + "_" + p.meta.name + "_" + p.meta.uid;
+  const auto room = longest_file_name - p.meta.ns.size() - p.meta.uid.size() - 2;
+  return node.log_root + "/" + p.meta.ns + "_" + fitted_name(p.meta.name, room) + "_" + p.meta.uid;
 }
 
 std::string log_link(const pod& p, const std::string& container, const std::string& id) {
-  return p.meta.name + "_" + p.meta.ns + "_" + container + "-" + id + ".log";
+  const auto rest = "_" + p.meta.ns + "_" + container + "-" + id + ".log";
+  return fitted_name(p.meta.name, longest_file_name - std::min<std::size_t>(rest.size(), 230))
+         + rest;
 }
 
 std::string pod_directory(const pod& p, const node_facts& node) {

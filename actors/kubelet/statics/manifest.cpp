@@ -3,6 +3,7 @@
 #include "actors/api/auth/pod_references.hpp"
 #include "actors/api/patch/patch.hpp"
 #include "actors/api/rules/rules.hpp"
+#include "config/base/dns_names.hpp"
 #include "config/base/encoding.hpp"
 #include "config/codec/json.hpp"
 #include "config/codec/yaml.hpp"
@@ -43,7 +44,7 @@ result<void> check_alone(const json& pod) {
 
 json own_metadata(const json& given, const std::string& node, const std::string& uid) {
   auto ns = given.value("namespace", "");
-  json out{{"name", given.value("name", "") + "-" + node},
+  json out{{"name", fitted_name(given.value("name", "") + "-" + node, longest_member_name)},
            {"namespace", ns.empty() ? "default" : ns},
            {"uid", uid}};
   for (const auto* kept : {"labels", "annotations"})
