@@ -74,7 +74,8 @@ result<request> read_request(std::string_view body) {
     return malformed("address must be an IP address");
   out.knows_namesakes = tree.value("namesakes", json{}) == true;
   if (out.role == role::node) {
-    if (const auto own = tree.value("port", json{}); own.is_number_unsigned() && own <= 65535)
+    if (const auto own = tree.value("port", json{});
+        own.is_number_integer() && own > 0 && own <= 65535)
       out.port = own.get<std::uint16_t>();
     out.secret = text_at(tree, "secret").value_or({});
     out.former_certificate = text_at(tree, "formerCertificate").value_or({});

@@ -30,6 +30,8 @@ TEST_CASE("join: request and answer are read back") {
     CHECK(*read_request(encode(m)) == m);
   }
   auto n = asks(role::node, key);
+  n.port = 10250;
+  n.secret = "secret";
   CHECK(*read_request(encode(n)) == n);
   answer a{.certificate = "c",
            .ca = "a",
