@@ -14,7 +14,7 @@ namespace fs = std::filesystem;
 
 /// Below the data directory; only the last part is a pattern.
 std::vector<fs::path> made_by(role r) {
-  std::vector<fs::path> out{"trace", "chaos-down", "pki"};
+  std::vector<fs::path> out{"trace", "chaos-down", "pki", "machine-ids", "machine-secret"};
   if (r == role::master)
     out.insert(out.end(), {"store", "removed", "kubeconfig", "audit*.log*", "snapshots"});
   else

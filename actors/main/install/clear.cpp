@@ -3,6 +3,7 @@
 #include "actors/kubelet/pod/make.hpp"
 #include "actors/main/node/node_network.hpp"
 #include "actors/main/node/node_runtime.hpp"
+#include "config/base/dns_names.hpp"
 #include "runtime/disks/driver.hpp"
 #include "runtime/host/cgroup.hpp"
 #include "runtime/host/volumes.hpp"
@@ -31,7 +32,8 @@ const std::string own_state = std::string{run_root} + "/containerd";
 std::string last_of(const std::string& path) { return fs::path{path}.filename(); }
 
 std::string cgroup_root(const settings::node& with) {
-  return with.cgroup_root.empty() ? "/troupe/" + with.cluster + "/" + with.name : with.cgroup_root;
+  return with.cgroup_root.empty() ? "/troupe/" + with.cluster + "/" + fitted_name(with.name, 63)
+                                  : with.cgroup_root;
 }
 
 /// As either cgroup driver names it. None under "/": a kubelet has its pods there too.

@@ -2,6 +2,8 @@
 
 #include "actors/main/commands/own_access.hpp"
 #include "actors/main/install/runner.hpp"
+#include "actors/main/join/holder.hpp"
+#include "actors/main/join/original.hpp"
 #include "actors/main/master/masters.hpp"
 #include "runtime/host/process.hpp"
 
@@ -49,6 +51,13 @@ failure cannot_leave(const std::string& name, const std::string& why) {
                      + name + "`, or without a majority `troupe member recover`"};
 }
 
+/// Whether the Node is claimed by another machine than this one.
+bool is_replaced(const settings::node& with, const own_api& api) {
+  const auto node = api.ask("GET", "/api/v1/nodes/" + with.name);
+  const auto held = node ? join::claim_on(node->dump()) : std::nullopt;
+  return held && held->machine != join::machine_of(join::machine_secret(with.data_dir));
+}
+
 } // namespace
 
 std::optional<std::vector<std::string>> other_masters(const settings::master& with) {
@@ -61,6 +70,11 @@ std::optional<std::vector<std::string>> other_masters(const settings::master& wi
 
 result<own_api> leave_members(const settings::master& with, std::vector<std::string> hosts) {
   const part own{role::master, with.data_dir};
+  if (!join::check_original(with)) {
+    std::cout << "The master " << with.name << " stays a member: it is another machine."
+              << std::endl;
+    return own_api{};
+  }
   for (const auto& one : with.masters)
     hosts.push_back(program::host_of(one.address));
   std::erase(hosts, with.reached_at());
@@ -106,6 +120,10 @@ result<own_api> leave_members(const settings::master& with, std::vector<std::str
 void leave_nodes(const settings::node& with, const std::optional<own_api>& admin) {
   const auto path = "/api/v1/nodes/" + with.name;
   const auto own = api_of(with);
+  if (own && (!join::check_original(with) || is_replaced(with, *own))) {
+    std::cout << "The Node " << with.name << " stays: it is another machine's." << std::endl;
+    return;
+  }
   auto deleter = admin;
   if (!deleter && own)
     if (auto user = program::own_access({.data_dir = with.data_dir}, {}, {});

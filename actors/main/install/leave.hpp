@@ -1,4 +1,4 @@
-// A machine leaves its cluster.
+// A machine leaves its cluster. One that was replaced, or is a copy, leaves the member alone.
 #pragma once
 
 #include "actors/main/install/own_api.hpp"

@@ -118,6 +118,8 @@ def test_another_machine_gets_a_name_only_after_the_node_is_deleted(site):
     old.boot()
     old.start("node")
     assert "the Node n1 is another machine's now" in refusal(old, code=3)
+    assert "The Node n1 stays" in old.run("troupe", "reset", "--yes")
+    assert not old.path(DATA).exists() and not master.get("node", "n1")["spec"].get("unschedulable")
     assert address_of(master, "n1") == new.address
 
 
@@ -142,3 +144,5 @@ def test_a_copy_of_a_member_does_not_run(site):
     node.boot()
     node.start("node")
     assert "another machine is running as n1" in refusal(node, code=3)
+    assert "The Node n1 stays" in node.run("troupe", "reset", "--yes")
+    assert "The master m1 stays a member" in copy.troupe("reset", "--yes")
