@@ -75,13 +75,13 @@ TEST_CASE("certificates: under any clocks and settings, what was good at the tru
     CAPTURE(seed);
     std::mt19937 random{seed};
     founded m;
+    auto days = [&](unsigned most) { return day * static_cast<int>(random() % most); };
     auto truth = founding;
     for (int round = 0; round < 8; ++round) {
-      truth += day * (random() % 400);
+      truth += days(400);
       m.repair(truth);
       const auto had = m.cert(api_name).about();
-      const auto clock =
-        random() % 4 == 0 ? instant{} : truth + day * (random() % 6000) - day * 2000;
+      const auto clock = random() % 4 == 0 ? instant{} : truth + days(6000) - day * 2000;
       m.with.advertise_address = "192.0.2." + std::to_string(random() % 250 + 1);
       m.with.cert_sans = {"N" + std::to_string(random() % 5) + ".example", "2001:DB8::0:1"};
       m.repair(clock);
