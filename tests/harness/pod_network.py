@@ -12,7 +12,6 @@ from .site import PATIENCE, Machine
 
 QUICK = ("--set", "checkupPeriod=500ms")
 NODE_PORT, HOST_PORT = 30080, 8081
-SERVER = ["httpd", "-f", "-p", "8080", "-h", "/etc"]
 
 
 def fetch(address: str, port: int) -> str:
@@ -67,15 +66,15 @@ class Web:
     def pod(node: Machine) -> Any:
         return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": f"web-{node.name}", "labels": {"app": "web"}},
                 "spec": {"nodeName": node.name, "terminationGracePeriodSeconds": 0, "containers": [{
-                    "name": "web", "image": "busybox:1.35", "command": SERVER,
-                    "ports": [{"containerPort": 8080, "hostPort": HOST_PORT}],
+                    "name": "tools", "image": "busybox:1.35", "command": ["sleep", "1d"],
                     "startupProbe": {"exec": {"command": ["mkdir", "/tmp/passes-only-once"]}, "periodSeconds": 1,
-                                     "timeoutSeconds": 30},
+                                     "timeoutSeconds": 30}}, {
+                    "name": "web", "image": "hello:1", "ports": [{"containerPort": 8080, "hostPort": HOST_PORT}],
                     "readinessProbe": {"tcpSocket": {"port": 8080}, "periodSeconds": 1, "timeoutSeconds": 5}}]}}
 
     @staticmethod
     def entering(node: Machine, *namespaces: str) -> list[str]:
-        return ["nsenter", "-t", node.run("pgrep", "-o", "-x", SERVER[0]), *namespaces]
+        return ["nsenter", "-t", node.run("pgrep", "-o", "-x", "sleep"), *namespaces]
 
     def in_pod(self, node: Machine, script: str) -> str:
         return node.run(*self.entering(node, "-n", "-m"), "/bin/timeout", "5", "/bin/sh", "-ec", script)
