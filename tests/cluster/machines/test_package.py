@@ -117,3 +117,11 @@ def test_a_purge_deletes_data_only_when_told_to_and_never_through_a_mount(machin
     assert machine.path("/srv/precious").exists()
     assert machine.path("/var/lib/troupe/node/key").exists() == kept
     assert traces(machine) == (["/var/lib/troupe"] if kept else [])
+
+
+def test_a_removal_stops_the_services_without_systemd_too(site):
+    machine = site.machine("a", root=packages.system(), program=None)
+    install(machine, packages.package())
+    machine.run("troupe", "init", "--no-node")
+    machine.run("dpkg", "--remove", "troupe")
+    until(lambda: machine.attempt("pgrep", "-x", "troupe").returncode == 1, 30, "no process is left")
