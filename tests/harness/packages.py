@@ -43,8 +43,8 @@ def archive(program: str = TROUPE) -> Path:
 
 
 def released_program() -> str:
-    """The one that TROUPE_RELEASED names, or else one that is built once from that commit."""
-    program = os.environ.get("TROUPE_RELEASED") or build_released(RELEASED)
+    """The one that TROUPE_BEFORE names, or else one that is built once from that commit."""
+    program = os.environ.get("TROUPE_BEFORE") or build_released(RELEASED)
     if not program:
         pytest.skip(f"this clone lacks commit {RELEASED}")
     return program

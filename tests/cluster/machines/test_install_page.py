@@ -132,7 +132,8 @@ def test_a_cluster_of_the_released_version_is_upgraded_and_no_pod_restarts(site,
     page.follow("Move its pods away", a)
     page.follow("Give it back", c, stdin="yes\n")
     assert ready_nodes(a) == {"d"}
-    assert not [line for line in traces(c) if f"{DATA}/node" in line or "cbr0" in line or "containerd-shim" in line]
+    left = traces(c) - {f"file {DATA}/node.env"}  # the package's own
+    assert not [line for line in left if f"{DATA}/node" in line or "cbr0" in line or "containerd-shim" in line]
 
 
 @pytest.mark.long
