@@ -117,8 +117,7 @@ def test_it_comes_back_with_all_its_data(site, count, real):
         machine.start("node")
     for machine in nodes[1:]:
         locate = shlex.split(documented("troupe member locate").replace("ADDRESS", first.address))
-        role = "master" if machine in masters else "node"
-        said = until(lambda: machine.troupe(*locate[1:], role=role), PATIENCE, "the first master answers")
+        said = until(lambda: machine.run(*locate), PATIENCE, "the first master answers")
         assert said == f"the master m1 is at {first.address}:7443"
 
     wait_members(first, masters)

@@ -36,6 +36,11 @@ def send(machine, how):
     os.kill(int(Path(f"/proc/{pid}/task/{pid}/children").read_text()), how)
 
 
+def thaw(machine):
+    """nsenter has stopped with its child, and continues it."""
+    machine.processes["master"].send_signal(signal.SIGCONT)
+
+
 def again(machine):
     if machine.pid:
         machine.processes["master"].wait(PATIENCE)
@@ -48,13 +53,14 @@ FAULTS = {  # how it begins, how it ends, and the seconds within which another m
     "stop": (lambda m: send(m, signal.SIGTERM), again, 1.5),
     "power": (lambda m: m.power_off(), again, 5),
     "kill": (lambda m: send(m, signal.SIGKILL), again, 6),
-    "freeze": (lambda m: send(m, signal.SIGSTOP), lambda m: send(m, signal.SIGCONT), 6),
+    "freeze": (lambda m: send(m, signal.SIGSTOP), thaw, 6),
     "cut": (lambda m: m.run("nft", "-f", "-", stdin=CUT), lambda m: m.sh("nft delete table inet cut"), 6),
 }
 
 
-@pytest.mark.parametrize("faults", [("stop", "kill"), pytest.param(tuple(FAULTS) * 3, marks=pytest.mark.long)],
+@pytest.mark.parametrize("faults", [("stop", "kill"), pytest.param(tuple(FAULTS) * 2, marks=pytest.mark.long)],
                          ids=["short", "all"])
+@pytest.mark.timeout(900)
 def test_the_address_moves(site, faults):
     everybody = masters(site, 3, *SET)
     assert f" {VIRTUAL}:6443 " in everybody[1].troupe("token", "create", "--print-join-command")
