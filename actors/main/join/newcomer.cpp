@@ -1,6 +1,7 @@
 #include "actors/main/join/newcomer.hpp"
 
 #include "actors/main/master/masters.hpp"
+#include "config/api/cluster_addresses.hpp"
 #include "runtime/host/resolv.hpp"
 #include "runtime/preflight/survey.hpp"
 
@@ -56,11 +57,25 @@ result<std::string> address_for(const T& first, const host::surroundings& here,
   return chosen;
 }
 
+bool is_on_link(const host::surroundings& here, const std::string& address) {
+  const auto one = api::ipv4_range::parse(address);
+  return one && std::ranges::any_of(here.routes, [&](const auto& route) {
+           const auto network = api::ipv4_range::parse(route.to);
+           return !route.by_gateway && network && network->bits > 0 && network->holds(*one);
+         });
+}
+
 template <class T> result<void> check_own_address(const T& with, const host::surroundings& here) {
   const auto address = given_address(with);
   if (!is_wildcard(address)
       && (!is_address(address) || has_address(here, address) || !with.follow_address))
     return {};
+  if (!is_wildcard(address) && !is_on_link(here, address)) { // such as a cloud's public one
+    std::cerr << "troupe: " << address_key<T> << " " << address
+              << " is not an address of this machine; that works only if a NAT forwards it here"
+              << std::endl;
+    return {};
+  }
   return failure{
     .reason = reason::invalid,
     .message =

@@ -69,6 +69,14 @@ def test_the_address_that_all_guests_have_is_not_taken(site):
     until(lambda: address_of(master, "c") == "192.168.56.3", 60, "the address of that interface")
 
 
+def test_a_public_address_that_a_nat_forwards_is_taken(site):
+    master = site.machine("a")
+    master.start("master", "--new-cluster", "--set", "advertiseAddress=203.0.113.7")
+    until(lambda: master.kubectl(f"--server=https://{master.address}:6443", "--tls-server-name=203.0.113.7",
+                                 "get", "serviceaccount", "default"), 120, "the master serves")
+    assert "203.0.113.7 is not an address of this machine" in master.log("master")
+
+
 def test_a_master_at_the_address_of_all_guests_is_not_joined(site):
     master, node = site.machine("a"), site.machine("b")
     add_nat(master)
