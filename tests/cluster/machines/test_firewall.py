@@ -79,9 +79,10 @@ def test_legacy_rules_and_the_operator_s_own_decisions(site):
     web.wait_working()
     late = site.machine("n3")
     first.sh(f"iptables-legacy -I INPUT -s {late.address} -p tcp -m multiport --dports 6443,7443 -j ACCEPT")
+    first.sh(f"iptables-legacy -I OUTPUT -d {late.address} -j ACCEPT")
     late.join("node", first)
     first.wait_ready("n3")
-    first.sh("iptables-legacy -D INPUT 1")
+    first.sh("iptables-legacy -D INPUT 1; iptables-legacy -D OUTPUT 1")
     until(lambda: late.sh(f"timeout 2 bash -c ': </dev/tcp/{first.address}/7443'; echo in"), 30, "a new member gets in")
 
     second.sh("iptables-legacy -I INPUT -p udp --dport 10053 -j DROP")
