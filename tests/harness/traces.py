@@ -10,10 +10,11 @@ from tests.harness.site import Machine
 
 # The test's own files, what kubectl keeps, and systemd's journal.
 OWN = re.compile(r"file (/home/admin|/mnt|/var/log/journal|/run/systemd/journal)\b")
+SETTINGS = ("ip_forward", "conf/all/rp_filter")
 
 
 def traces(machine: Machine) -> set[str]:
-    """Its files, control groups, mounts, links, addresses, routes, rules and processes: a line each."""
+    """Its files, control groups, mounts, links, addresses, routes, rules, kernel settings and processes: a line each."""
     def of_network(*command: str) -> list[str]:
         return subprocess.run(["nsenter", "-t", str(machine.pid), "-n", *command], check=True, capture_output=True,
                               text=True).stdout.splitlines()
@@ -31,6 +32,7 @@ def traces(machine: Machine) -> set[str]:
         "address": [" ".join(line.split()[1:4]) for line in of_network("ip", "-o", "-4", "address")],
         "route": of_network("ip", "-4", "route", "show", "table", "all") + of_network("ip", "rule"),
         "rule": [line.strip() for line in of_network("nft", "--stateless", "list", "ruleset")],
+        "setting": of_network("grep", "", *(f"/proc/sys/net/ipv4/{name}" for name in SETTINGS)),
         "process": [f"{comm.parent.name} {name}" for comm in machine.path("/proc").glob("[0-9]*/comm")
                     if (name := _text(comm))],
     }

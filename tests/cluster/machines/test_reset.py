@@ -36,7 +36,7 @@ def installed(site, *words):
 
 
 def test_it_lists_asks_and_leaves_no_trace(site):
-    a, before = installed(site)
+    a, before = installed(site, "--set", "virtualIP=10.223.0.200")
     a.apply({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": "data"},
              "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Mi"}}}},
             {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "keeper"}, "spec": {
@@ -75,7 +75,7 @@ def test_half_is_gone_already(site, damage):
         a.power_off()
         a.boot()
     a.run("troupe", "reset", "--yes")
-    assert_as_before(a, before)
+    assert_as_before(a, before, apart_from=("setting",))  # their former values may be among what is gone
     assert a.sh("cat precious/inner/file") == "kept"
     a.run("troupe", "init")
 
