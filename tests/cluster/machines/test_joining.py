@@ -69,6 +69,7 @@ def test_the_address_that_all_guests_have_is_not_taken(site):
     until(lambda: address_of(master, "c") == "192.168.56.3", 60, "the address of that interface")
 
 
+@pytest.mark.long
 def test_a_public_address_that_a_nat_forwards_is_taken(site):
     master = site.machine("a")
     master.start("master", "--new-cluster", "--set", "advertiseAddress=203.0.113.7")
@@ -87,6 +88,7 @@ def test_a_master_at_the_address_of_all_guests_is_not_joined(site):
     assert "the master a goes by 10.0.2.15" in refusal(node)
 
 
+@pytest.mark.long
 def test_no_default_route_is_needed_and_a_missing_link_is_explained(site):
     master, node = site.machine("a"), site.machine("b")
     master.ip("route delete default")

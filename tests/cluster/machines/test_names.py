@@ -66,6 +66,7 @@ def copy_data(source, target, role):
     subprocess.run(["cp", "-a", source.path(f"{DATA}/{role}"), target.path(DATA)], check=True)
 
 
+@pytest.mark.long
 def test_whole_host_names_and_the_longest_name(site):
     first, east, west = (site.machine(name) for name in ("M1.Example", "w1.east.example", "w1.west.example"))
     longest = ".".join(["a" * 63] * 4)[:253]
@@ -123,6 +124,7 @@ def test_another_machine_gets_a_name_only_after_the_node_is_deleted(site):
     assert address_of(master, "n1") == new.address
 
 
+@pytest.mark.long
 def test_a_copy_of_a_member_does_not_run(site):
     master, node, copy = site.machine("m1"), site.machine("n1"), site.machine("n1")
     master.found()
