@@ -69,7 +69,6 @@ def test_the_address_that_all_guests_have_is_not_taken(site):
     until(lambda: address_of(master, "c") == "192.168.56.3", 60, "the address of that interface")
 
 
-@pytest.mark.long
 def test_a_public_address_that_a_nat_forwards_is_taken(site):
     master = site.machine("a")
     master.start("master", "--new-cluster", "--set", "advertiseAddress=203.0.113.7")
@@ -78,6 +77,7 @@ def test_a_public_address_that_a_nat_forwards_is_taken(site):
     assert "203.0.113.7 is not an address of this machine" in master.log("master")
 
 
+@pytest.mark.long
 def test_a_master_at_the_address_of_all_guests_is_not_joined(site):
     master, node = site.machine("a"), site.machine("b")
     add_nat(master)
