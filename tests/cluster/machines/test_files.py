@@ -3,7 +3,7 @@ import base64
 import json
 
 import pytest
-import yaml
+import yaml  # type: ignore[import]
 
 from tests.harness.site import DATA
 

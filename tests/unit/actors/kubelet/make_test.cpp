@@ -91,7 +91,7 @@ TEST_CASE("make: a pod gets the resolv.conf of now, without servers that it cann
   auto servers = [](const std::string& more, const std::vector<std::string>& machine) {
     auto node = a_node();
     node.own_dns_now = [&] { return runtime::dns_config{machine, {}, {}}; };
-    return make_sandbox(one(more), node, 0).dns.servers;
+    return make_sandbox(one(more), node, 0).dns->servers;
   };
   using all = std::vector<std::string>;
   CHECK(servers(R"(,"dnsPolicy":"Default")", {"127.0.0.1", "192.0.2.9"}) == all{"192.0.2.9"});

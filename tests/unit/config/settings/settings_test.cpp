@@ -218,9 +218,6 @@ TEST_CASE("settings: text that is no YAML mapping is refused") {
   CHECK(parse<up>("").has_value());
 }
 
-} // namespace
-} // namespace troupe::settings
-
 TEST_CASE("settings: the spellings of YAML and of the kubelet") {
   auto read = [](const std::string& line) { return parse<master>("dataDir: /x\n" + line); };
   for (const auto& [other, plain] : {std::pair{"anonymousAuth: Yes", "anonymousAuth: true"},
@@ -241,3 +238,6 @@ TEST_CASE("settings: the spellings of YAML and of the kubelet") {
         "electionTimeout: 1.2.3s", "electionTimeout: 9999999h", "traceRetention: 1m5"})
     CHECK_MESSAGE(!read(line), line);
 }
+
+} // namespace
+} // namespace troupe::settings
