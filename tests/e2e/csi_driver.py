@@ -20,7 +20,7 @@ SOCKET = f"/var/lib/kubelet/plugins/{NAME}.sock"
 
 def is_mounted(path: str) -> bool:
     with open("/proc/self/mountinfo") as table:
-        return any(line.split()[4] == path for line in table)
+        return any(line.split()[4] == os.path.realpath(path) for line in table)
 
 
 def bind(source: str, at: str) -> None:
