@@ -121,7 +121,7 @@ def stage(request, site):
         try:
             hosts = c.node.path(f"/etc/containerd/certs.d/{registry.name}/hosts.toml")
             hosts.parent.mkdir(parents=True)
-            hosts.write_text(f'server = "http://{registry.name}"\n')
+            hosts.write_text(f'server = "http://{registry.name}"\n[host."http://{registry.name}"]\n')
             given = request.param == "given" and start_containerd(c.node)
             c.join(f"imagePullProgressDeadline={DEADLINE}s", *([f"containerRuntimeEndpoint={given}"] if given else []))
             yield c, registry, given or OWN_SOCKET
