@@ -44,5 +44,6 @@
   steps: count job 0; event InvalidSchedule
 - rule: a zone that this master lacks is told of
   of: cron
-  spec: {timeZone: Mars/Olympus}
+  spec: {timeZone: Europe/Berlin}
+  seen_as: {Europe/Berlin: Mars/Olympus}
   steps: wait 61; count job 0; event UnknownTimeZone

@@ -54,8 +54,12 @@ void stage::inform() {
         c.known.gone(of, key->ns, key->name, listener(c));
       continue;
     }
+    std::string text{*store::shared_value(change.now)};
+    for (const auto& [stored, seen] : seen_as)
+      if (auto at = text.find(stored); at != std::string::npos)
+        text.replace(at, stored.size(), seen);
     auto o = std::make_shared<const api::object>(
-      api::parse_object(store::shared_value(change.now), change.at).value());
+      api::parse_object(share(std::move(text)), change.at).value());
     objects_[of.plural][key->name] = o;
     for (auto& c : controllers_)
       c.known.put(of, o, listener(c));

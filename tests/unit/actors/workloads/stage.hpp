@@ -24,6 +24,8 @@ public:
 
   support::api_world world;
   std::string events;   // "Reason: message", one a line
+  /// Controllers see the second text where the API has stored the first: what another master admitted.
+  std::map<std::string, std::string> seen_as;
   std::string refusals; // what the API said to writes of the controllers
 
 private:

@@ -80,6 +80,7 @@ public:
   story(const json& row, bool crashes)
       : stage_(crashes), crashes_(crashes), self_(row.value("of", "") + "/w") {
     static const auto starts = support::yaml_of("actors/workloads/objects.yaml");
+    stage_.seen_as = row.value("seen_as", stage_.seen_as);
     for (const auto& node : row.value("nodes", json::array()))
       put("node/" + node.get<std::string>(), json::object());
     auto spec = starts.at(row.value("of", ""));
