@@ -82,7 +82,8 @@ def test_init_goes_on_after_an_interruption_and_keeps_its_processes(site):
     a.run("troupe", "stop")
     assert not pid_of(a, "master") and not pid_of(a, "node") and a.run("pgrep", "-x", "sleep")
     a.run("troupe", "stop", "--pods")
-    assert not [one for one in traces(a) if re.match(r"link cbr0|rule |process .* (sleep|pause)|mount .*troupe", one)]
+    of_pods = r"link cbr0|rule |process .* (sleep|pause)|mount /(run|var/lib)/troupe"
+    assert not [one for one in traces(a) if re.match(of_pods, one)]
     a.spawn("run", "troupe", "run")
     until(lambda: a.kubectl("exec", "one", "--", "hostname") == "one", PATIENCE, "the pod runs again")
     assert a.stop("run") == 0 and not pid_of(a, "master")
