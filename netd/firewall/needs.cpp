@@ -42,9 +42,10 @@ public:
         {s_.pod});
     add({.of = "answers to pods", .to = pods, .answers = true}, {neighbour}, {s_.pod});
     add({.of = "node ports and host ports", .to = pods, .translated = true}, {neighbour}, {s_.pod});
+    add({.of = "answers of Services", .answers = true, .translated = true}, {s_.other_pod},
+        {neighbour});
     // For endpoints that are machines. Few Services have such, so no table is judged by them.
     add({.of = "node ports", .translated = true, .marked = true});
-    add({.of = "answers of Services", .answers = true, .translated = true});
     add({.at = hook::input, .of = "node ports", .translated = true, .marked = true});
     add({.at = hook::input, .of = "Services", .from = pods, .translated = true});
     add({.at = hook::input, .of = "answers of pods", .from = pods, .answers = true, .vital = true},

@@ -3,7 +3,7 @@ import socket
 
 import pytest
 
-from tests.harness import until
+from tests.harness import ROOT, until
 from tests.harness.pod_network import QUICK, Web, name_server
 from tests.harness.site import ip
 
@@ -111,6 +111,8 @@ def test_resolv_conf_is_followed(site):
 
     # No file: a server on the machine itself is asked, for pods by way of the node's DNS.
     node.sh("rm /etc/resolv.conf")
-    node.spawn("dns", "sh", "-c", "echo some.example 192.0.2.3 >/tmp/names; exec busybox dnsd -c /tmp/names -i 127.0.0.1")
+    node.spawn("dns", "env", f"PYTHONPATH={ROOT}:{ROOT}/tests/e2e", "/usr/bin/python3", "-c",
+               "import signal; from tests.harness.pod_network import name_server\n"
+               "with name_server('127.0.0.1', '192.0.2.3'): signal.pause()")
     resolves("192.0.2.3")
     assert own_resolv_conf("three") == ["nameserver 10.96.0.10"]

@@ -31,7 +31,8 @@ TEST_CASE("firewall: what a chain of iptables does to pods, and where the jump b
   const row rows[] = {
     {open, "passes"},
     {shut, "unfit"},
-    {shut + "-A FORWARD -i cbr+ -j ACCEPT\n-A FORWARD -d 10.0.0.0/8 -j ACCEPT", "passes", 2},
+    {shut + "-A FORWARD -i cbr+ -j ACCEPT\n-A FORWARD -d 10.0.0.0/8 -j ACCEPT", "perhaps", 2},
+    {shut + "-A FORWARD -s 10.0.0.0/8 -j ACCEPT\n-A FORWARD -d 10.0.0.0/8 -j ACCEPT", "passes", 2},
     {shut + "-A FORWARD -m set --match-set x src -j ACCEPT", "perhaps", 1},
     {shut + "-A FORWARD -m comment --comment \"-j ACCEPT\" -j LOG\n-A FORWARD -i x -j DROP",
      "unfit"},
