@@ -48,7 +48,7 @@ def count(c, file, call):
 
 
 def mounts(c):
-    return sorted(c.node.sh("findmnt -rno TARGET | grep -o 'kubelet/.*' || true").split())
+    return sorted(at[at.index("kubelet/"):] for at in c.node.sh("findmnt -rno TARGET").split() if "kubelet/" in at)
 
 
 def is_clean(c):

@@ -25,7 +25,7 @@ def pids(machine):
 def traces(machine):
     """All that is named after Troupe or names it, but for the package managers' logs and backups."""
     return machine.sh("find /etc /usr /var/lib /var/log -name '*troupe*'; "
-                      "grep -l troupe /var/cache/debconf/*.dat /var/lib/dpkg/status || true").split()
+                      "grep -l troupe /var/cache/debconf/*.dat /var/lib/dpkg/status || [ $? = 1 ]").split()
 
 
 def run_cluster_with_pod(machine):
