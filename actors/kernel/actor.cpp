@@ -267,7 +267,9 @@ caf::invoke_message_result actor_core::handle(caf::mailbox_element& message,
     bounce(message, {.reason = reason::unavailable, .message = path() + " may not act any more"});
     return caf::invoke_message_result::dropped;
   }
+  const auto before = effort::spent;
   auto result = traced(message, consume);
+  in.counted.add_since(before);
   if (result != caf::invoke_message_result::skipped) {
     in.waiting.fetch_sub(1, std::memory_order_relaxed);
     in.handled.store(in.handled.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);

@@ -4,6 +4,7 @@
 #include "actors/kernel/actor.hpp"
 #include "actors/kernel/debug/tap.hpp"
 #include "actors/kernel/trace/trace_ring.hpp"
+#include "config/base/effort.hpp"
 
 #include <caf/actor_clock.hpp>
 
@@ -76,6 +77,22 @@ struct work_times {
   }
 };
 
+/// An actor's share of its threads' effort. Written by the actor alone.
+struct work_counts {
+  std::atomic<std::uint64_t> visited{0};
+  std::atomic<std::uint64_t> parsed{0};
+  std::atomic<std::uint64_t> allocated{0};
+
+  /// Adds what this thread has spent since it had spent `before`.
+  void add_since(const effort::counts& before) {
+    constexpr auto relaxed = std::memory_order_relaxed;
+    const auto& now = effort::spent;
+    visited.store(visited.load(relaxed) + now.visited - before.visited, relaxed);
+    parsed.store(parsed.load(relaxed) + now.parsed - before.parsed, relaxed);
+    allocated.store(allocated.load(relaxed) + now.allocated - before.allocated, relaxed);
+  }
+};
+
 /// Where messages go while an actor has a tap.
 struct diversion {
   std::function<void()> wake;
@@ -106,6 +123,7 @@ struct alignas(64) actor_core::inside {
 
   note_queue notes;
   work_times work;
+  work_counts counted;
   std::unordered_map<const caf::mailbox_element*, cause_id> timers; // under way, with their causes
   std::shared_ptr<diversion> tapped;                                // null: no tap
 

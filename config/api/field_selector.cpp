@@ -1,5 +1,6 @@
 #include "config/api/peek.hpp"
 #include "config/api/selector.hpp"
+#include "config/base/effort.hpp"
 
 #include <algorithm>
 #include <array>
@@ -160,6 +161,7 @@ result<std::string> unescape(text value) {
 } // namespace
 
 bool field_selector::matches(const field_reader& value_of) const {
+  effort::visited();
   return std::all_of(all.begin(), all.end(), [&](const field_requirement& r) {
     return (value_of(r.field) == r.value) == r.equal;
   });
@@ -167,6 +169,7 @@ bool field_selector::matches(const field_reader& value_of) const {
 
 bool field_selector::matches(text body, text group, text plural,
                              const std::optional<fields_of_kind>& own) const {
+  effort::visited();
   return std::all_of(all.begin(), all.end(), [&](const field_requirement& r) {
     return (field_value(body, group, plural, r.field, own) == r.value) == r.equal;
   });

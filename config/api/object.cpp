@@ -3,6 +3,7 @@
 
 #include "config/api/json_text.hpp"
 #include "config/api/peek.hpp"
+#include "config/base/effort.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -27,6 +28,7 @@ struct scratch {
   std::string copy;
 
   ondemand::document open(std::string_view body) {
+    effort::parsed(body.size());
     copy.reserve(body.size() + simdjson::SIMDJSON_PADDING);
     copy.assign(body);
     return parser.iterate(simdjson::padded_string_view(copy.data(), copy.size(), copy.capacity()));
@@ -228,6 +230,7 @@ std::string without(std::string_view canonical_body, std::string_view found) {
 }
 
 json to_tree(const object& o) {
+  effort::parsed(o.body->size());
   auto tree = json::parse(*o.body);
   if (o.meta.version != revision{})
     tree["metadata"]["resourceVersion"] = to_string(o.meta.version);

@@ -1,5 +1,7 @@
 #include "config/api/peek.hpp"
 
+#include "config/base/effort.hpp"
+
 #include <algorithm>
 #include <bit>
 #include <cstdint>
@@ -227,10 +229,14 @@ std::optional<std::string_view> peek_raw(std::string_view body, path where) {
   std::size_t at = 0;
   for (auto step : where) {
     at = find_member(body, at, step);
-    if (at == std::string_view::npos)
+    if (at == std::string_view::npos) {
+      effort::parsed(body.size()); // at most
       return std::nullopt;
+    }
   }
-  return body.substr(at, skip_value(body, at) - at);
+  auto end = skip_value(body, at);
+  effort::parsed(end);
+  return body.substr(at, end - at);
 }
 
 std::string peek_text(std::string_view body, path where) {

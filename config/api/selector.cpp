@@ -1,5 +1,7 @@
 #include "config/api/selector.hpp"
 
+#include "config/base/effort.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -206,6 +208,7 @@ bool label_requirement::matches(const string_map& labels) const {
 }
 
 bool label_selector::matches(const string_map& labels) const {
+  effort::visited();
   return !nothing
          && std::all_of(all.begin(), all.end(), [&](const auto& r) { return r.matches(labels); });
 }

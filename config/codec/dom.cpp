@@ -1,5 +1,6 @@
 #include "config/codec/dom.hpp"
 
+#include "config/base/effort.hpp"
 #include "config/codec/json.hpp"
 
 #include <nlohmann/json.hpp>
@@ -60,6 +61,7 @@ result<simdjson::dom::element> dom_reader::read_own(std::string_view text, std::
 }
 
 result<simdjson::dom::element> dom_reader::parse(std::string_view text, std::size_t lines) {
+  effort::parsed(text.size());
   simdjson::dom::element root;
   auto error = parser_->allocate(std::max(text.size(), parser_->capacity()), max_depth);
   if (error == simdjson::SUCCESS)

@@ -1,5 +1,6 @@
 #include "store/base/index.hpp"
 
+#include "config/base/effort.hpp"
 #include "store/base/index_node.hpp"
 
 #include <limits>
@@ -322,6 +323,7 @@ void record_index::scan(const range& r, const std::function<bool(const record_pt
     return;
   auto left = r.limit == 0 ? std::numeric_limits<std::uint64_t>::max() : r.limit;
   walk(root_.get(), std::max(r.prefix, r.from), [&](const record_ptr& each) {
+    effort::visited();
     return each->key.starts_with(r.prefix) && visit(each) && --left > 0;
   });
 }

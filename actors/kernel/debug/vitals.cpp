@@ -22,6 +22,10 @@ std::vector<vitals> vitals_of(const process& of) {
                .messages = status.messages,
                .worked = duration{work.worked.load(relaxed)},
                .waited = duration{work.waited.load(relaxed)}};
+    const auto& counted = process::registry::inside_of(*entry.core).counted;
+    one.spent = {.visited = counted.visited.load(relaxed),
+                 .parsed = counted.parsed.load(relaxed),
+                 .allocated = counted.allocated.load(relaxed)};
     if (auto since = work.since.load(relaxed); since != 0) {
       const auto* type = work.type.load(relaxed);
       one.at_hand = type ? trace::name_of({.rtti = type}) : "a signal";

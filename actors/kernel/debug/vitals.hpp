@@ -3,6 +3,7 @@
 #pragma once
 
 #include "config/base/clock.hpp"
+#include "config/base/effort.hpp"
 
 #include <cstdint>
 #include <string>
@@ -25,6 +26,7 @@ struct vitals {
   duration waited{};          // by those, in the mailbox
   std::string at_hand;        // type of the message that it handles now; empty: none
   duration at_hand_for{};
+  effort::counts spent{}; // on all messages; counted also while the trace is off
 };
 /// By path.
 std::vector<vitals> vitals_of(const process& of);

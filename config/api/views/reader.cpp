@@ -1,9 +1,12 @@
 #include "config/api/views/reader.hpp"
 
+#include "config/base/effort.hpp"
+
 namespace troupe::views {
 
 result<reader> reader::of(std::string_view json) {
   thread_local simdjson::dom::parser parser; // keeps its buffers from object to object
+  effort::parsed(json.size());
   simdjson::dom::element root;
   if (auto error = parser.parse(json.data(), json.size()).get(root); error != simdjson::SUCCESS)
     return failure{.reason = reason::internal,
