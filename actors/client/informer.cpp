@@ -1,10 +1,11 @@
 #include "actors/client/informer.hpp"
 
+#include "actors/client/kept_views.hpp"
+#include "actors/client/snapshot.hpp"
 #include "actors/client/steady.hpp"
 #include "actors/kernel/actor.hpp"
 
 #include <algorithm>
-#include <map>
 
 namespace troupe::client {
 namespace {
@@ -26,7 +27,8 @@ struct subscriber {
 struct informer_state {
   informer_state() = default;
   informer_settings with;
-  std::map<std::string, api::object_ptr> objects; // namespace/name
+  snapshot objects; // indexed from when a subscriber asks for snapshots
+  std::uint64_t serial = 0;
   std::vector<subscriber> subscribers;
   std::vector<api::event> initial; // while the whole state is coming in
   revision seen{};                 // 0: nothing yet
@@ -42,21 +44,28 @@ using pointer = kernel::self_ptr<informer_interface, informer_state>;
 void open(pointer self);
 void pull(pointer self, std::uint64_t round);
 
-std::string key_of(const api::object& o) { return o.meta.ns + '/' + o.meta.name; }
+void build_indexes(informer_state& s) {
+  s.objects.index(s.with.what.group.empty() && s.with.what.resource == "pods");
+}
 
-informed news_of(pointer self, std::vector<api::event> events, bool whole) {
+informed news_of(pointer self, std::vector<api::event> events, bool whole,
+                 std::vector<snapshot_step::change> changes = {}) {
   const auto& s = self->state;
-  return {std::make_shared<const informed::news>(informed::news{.group = s.with.what.group,
-                                                                .resource = s.with.what.resource,
-                                                                .whole = whole,
-                                                                .events = std::move(events),
-                                                                .upto = s.seen})};
+  informed::news out{.group = s.with.what.group,
+                     .resource = s.with.what.resource,
+                     .whole = whole,
+                     .events = std::move(events),
+                     .upto = s.seen};
+  if (s.objects.indexed())
+    out.step =
+      std::make_shared<const snapshot_step>(snapshot_step{s.objects, s.serial, std::move(changes)});
+  return {std::make_shared<const informed::news>(std::move(out))};
 }
 
 informed whole_state(pointer self) {
   std::vector<api::event> all;
-  for (const auto& [key, o] : self->state.objects)
-    all.push_back({.what = api::event::kind::added, .of = o, .why = {}});
+  for (auto& o : self->state.objects.all())
+    all.push_back({.what = api::event::kind::added, .of = std::move(o), .why = {}});
   return news_of(self, std::move(all), true);
 }
 
@@ -92,43 +101,52 @@ void finish_listing(pointer self) {
   auto& s = self->state;
   s.listing = false;
   s.whole = true;
-  s.objects.clear();
-  for (auto& e : s.initial)
-    s.objects[key_of(*e.of)] = e.of;
-  s.initial.clear();
+  const bool indexed = std::exchange(s.objects, {}).indexed();
+  for (auto& e : std::exchange(s.initial, {}))
+    s.objects.put(with_views(e.of));
+  if (indexed)
+    build_indexes(s);
+  ++s.serial;
   tell_all(self, whole_state(self));
 }
 
 /// False: the watch ended with an error.
 bool take(pointer self, const events& news) {
   auto& s = self->state;
-  std::vector<api::event> changed;
+  std::vector<api::event> told;
+  std::vector<snapshot_step::change> changes;
   bool advanced = false; // a bookmark says that nothing else happened so far
-  for (const auto& e : news.list) {
-    switch (e.what) {
-    case api::event::kind::error: return false;
-    case api::event::kind::bookmark:
+  bool failed = false;
+  for (auto e : news.list) {
+    failed = e.what == api::event::kind::error;
+    if (failed)
+      break; // what came before it is in the snapshot, and so it is told
+    if (e.what == api::event::kind::bookmark) {
       advanced = advanced || (!s.listing && e.of->meta.version > s.seen);
       s.seen = std::max(s.seen, e.of->meta.version);
       if (s.listing)
         finish_listing(self);
       continue;
-    case api::event::kind::deleted: s.objects.erase(key_of(*e.of)); break;
-    case api::event::kind::added:
-    case api::event::kind::modified:
-      if (s.listing) {
-        s.initial.push_back(e);
-        continue;
-      }
-      s.objects[key_of(*e.of)] = e.of;
+    }
+    if (e.what == api::event::kind::deleted) {
+      if (auto before = s.objects.erase(e.of->meta.ns, e.of->meta.name))
+        changes.push_back({nullptr, std::move(before)});
+    } else if (s.listing) {
+      s.initial.push_back(std::move(e));
+      continue;
+    } else {
+      e.of = with_views(std::move(e.of));
+      changes.push_back({e.of, s.objects.put(e.of)});
       kernel::trace::also_caused_by(e.of->cause); // it may have waited for our question
     }
     s.seen = std::max(s.seen, e.of->meta.version);
-    changed.push_back(e);
+    told.push_back(std::move(e));
   }
-  if ((!changed.empty() || advanced) && s.whole)
-    tell_all(self, news_of(self, std::move(changed), false));
-  return true;
+  if ((!told.empty() || advanced) && s.whole) {
+    ++s.serial;
+    tell_all(self, news_of(self, std::move(told), false, std::move(changes)));
+  }
+  return !failed;
 }
 
 void pull(pointer self, std::uint64_t round) {
@@ -190,6 +208,8 @@ void add(pointer self, const inform& m) {
     known->complete = false; // it restarted and knows nothing
   }
   known->heard = steady(self);
+  if (m.snapshots)
+    build_indexes(s);
   if (!known->complete && s.whole)
     tell_whole(self, *known);
   std::erase_if(s.subscribers,

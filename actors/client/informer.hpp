@@ -16,6 +16,8 @@
 
 namespace troupe::client {
 
+struct snapshot_step; // snapshot.hpp
+
 /// What a subscriber is told, in order. The same value goes to all of them.
 struct informed {
   using local_only = void;
@@ -26,6 +28,8 @@ struct informed {
       false; // `events` are all objects there are (as added); what is not among them is gone
     std::vector<api::event> events; // added, modified, deleted
     revision upto{};                // everything up to here is told
+    /// All objects after these events, with their indexes; null unless somebody asked for that.
+    std::shared_ptr<const snapshot_step> step{};
   };
   std::shared_ptr<const news> what;
 };
@@ -40,6 +44,7 @@ struct inform {
   using local_only = void;
   informed_actor who;
   revision told{};
+  bool snapshots = false; // the news shall have a `step`
 };
 
 using informer_actor = caf::typed_actor<proto::tell<inform>>;

@@ -1,7 +1,7 @@
 # The cores of the workloads beyond Deployments.
 troupe_module(controllers_workloads
   SOURCES workload/parent.cpp workload/history.cpp stateful_set/observed.cpp stateful_set/claims.cpp stateful_set/plan.cpp
-          daemon_set/observed.cpp daemon_set/plan.cpp job/observed.cpp job/ledger.cpp job/policy.cpp job/pods.cpp job/plan.cpp
+          daemon_set/observed.cpp daemon_set/plan.cpp daemon_set/ledger.cpp job/observed.cpp job/ledger.cpp job/policy.cpp job/pods.cpp job/plan.cpp
           cron_job/plan.cpp config_roll/plan.cpp
   USES actors_controllers config_batch)
 
@@ -9,16 +9,16 @@ troupe_module(controllers_workloads
 troupe_module(actors_controllers
   SOURCES action.cpp selection.cpp disrupted.cpp expectations.cpp names.cpp json.cpp claim.cpp
           node_ipam/plan.cpp
-          replica_set/plan.cpp
+          replica_set/plan.cpp replica_set/ledger.cpp
           deployment/plan.cpp deployment/rollout.cpp deployment/status.cpp deployment/pod_template.cpp
           role_aggregation/plan.cpp name_space/plan.cpp namespace_basics/plan.cpp pod_gc/plan.cpp
           collector/graph.cpp collector/plan.cpp custom_kinds/definition.cpp custom_kinds/names.cpp custom_kinds/plan.cpp migration/run.cpp
           certificates/signers.cpp certificates/plan.cpp token_cleaner/plan.cpp volume_protection/plan.cpp quota/due.cpp
-          disruption/plan.cpp disruption/spared.cpp account_tokens/plan.cpp event_ttl/due.cpp service_addresses/plan.cpp
+          disruption/plan.cpp disruption/ledger.cpp disruption/spared.cpp account_tokens/plan.cpp event_ttl/due.cpp service_addresses/plan.cpp
           affinity_eviction/plan.cpp
           aggregated/local.cpp aggregated/survey.cpp aggregated/mirror.cpp collector/inquiry.cpp
           node_health/suspicion.cpp node_health/plan.cpp taint_eviction/plan.cpp
-          endpoints/resolve.cpp endpoints/slices.cpp endpoints/legacy.cpp endpoints/mirror.cpp
+          endpoints/resolve.cpp endpoints/slices.cpp endpoints/legacy.cpp endpoints/mirror.cpp endpoints/ledger.cpp
   USES config_base config_api config_api_views config_codec config_pki config_schema)
 
 troupe_module(autoscaler

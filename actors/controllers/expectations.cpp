@@ -17,7 +17,10 @@ void expectations::expect(const std::string& key, const resource& of, revision v
   auto& e = keys_[key];
   e.since = now;
   auto& until = e.until[of];
-  until = std::max(until, version);
+  if (version <= until)
+    return;
+  awaited_[of].erase({until, key});
+  awaited_[of].emplace(until = version, key);
 }
 
 void expectations::performed(const std::string& key) {
@@ -29,9 +32,21 @@ void expectations::performed(const std::string& key) {
     keys_.erase(e);
 }
 
-void expectations::seen(const resource& of, revision version) {
+std::vector<std::string> expectations::seen(const resource& of, revision version) {
   auto& last = seen_[of];
   last = std::max(last, version);
+  std::vector<std::string> out;
+  auto& all = awaited_[of];
+  while (!all.empty() && all.begin()->first <= last) {
+    out.push_back(std::move(all.extract(all.begin()).value().second));
+    auto e = keys_.find(out.back());
+    if (e == keys_.end())
+      continue;
+    std::erase_if(e->second.until, [&](const auto& u) { return u.first == of && u.second <= last; });
+    if (!e->second.busy && e->second.until.empty())
+      keys_.erase(e);
+  }
+  return out;
 }
 
 revision expectations::seen(const resource& of) const {

@@ -6,6 +6,7 @@
 #include "actors/controllers/action.hpp"
 
 #include <map>
+#include <set>
 
 namespace troupe::control {
 
@@ -28,8 +29,8 @@ public:
   }
   void forget(const std::string& key) { keys_.erase(key); }
 
-  /// The informer of `of` shows the state at `version`.
-  void seen(const resource& of, revision version);
+  /// The informer of `of` shows the state at `version`. Answers the keys that waited for that.
+  std::vector<std::string> seen(const resource& of, revision version);
   revision seen(const resource& of) const;
 
   /// Whether a plan for `key` counts right.
@@ -46,6 +47,7 @@ private:
   duration patience_;
   std::map<std::string, entry> keys_;
   std::map<resource, revision> seen_;
+  std::map<resource, std::set<std::pair<revision, std::string>>> awaited_; // with the key
 };
 
 } // namespace troupe::control

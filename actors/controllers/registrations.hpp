@@ -29,7 +29,7 @@ namespace troupe::control {
 struct suspects_note {
   std::set<std::string> nodes;
   bool suspended = false;
-  std::set<std::string> seen{}; // nodes that this master has a link to
+  std::set<std::string> seen{}; // while suspended: nodes that this master has a link to
   bool operator==(const suspects_note&) const = default;
 };
 using suspects_board = board<suspects_note>;

@@ -28,7 +28,7 @@ bool is_near(const observed& o, const views::pod_term& term, bool itself) {
   auto domain = o.node.labels.find(term.topology);
   if (domain == o.node.labels.end())
     return false;
-  auto all = o.neighbours(term.topology);
+  auto all = o.neighbours(term);
   return std::any_of(all.begin(), all.end(), [&](const neighbour& n) {
     return (itself || n.uid != o.rules.meta.uid) && n.domain == domain->second
            && term.selector.matches(n.labels) && in_namespaces(o, term, n.ns);

@@ -26,7 +26,8 @@ struct observed {
   views::pod_demand rules;
   api::metadata node;                                                            // where it runs
   duration broken_for{};                                                         // 0: since now
-  std::function<std::vector<neighbour>(const std::string& topology)> neighbours; // of all nodes
+  /// At least those that the term selects, on any node.
+  std::function<std::vector<neighbour>(const views::pod_term& term)> neighbours;
   std::function<const api::string_map*(const std::string& ns)> namespace_labels; // null: gone
 };
 

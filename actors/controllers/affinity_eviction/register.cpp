@@ -11,28 +11,52 @@ namespace eviction = affinity_eviction;
 struct ruled_pods {
   std::map<std::string, views::pod_demand> rules; // by key
   std::map<std::string, instant> broken;          // since when; steady
+  /// The selectors of their terms, by key and number, for all namespaces together.
+  api::selector_index<std::pair<std::string, std::size_t>> terms;
+
+  void put(const std::string& key, std::optional<views::pod_demand> now) {
+    if (auto was = rules.extract(key))
+      for (auto i = was.mapped().affinity.size() + was.mapped().anti_affinity.size(); i > 0; --i)
+        terms.erase({key, i});
+    if (!now) {
+      broken.erase(key);
+      return;
+    }
+    std::size_t i = 0;
+    for (const auto* list : {&now->affinity, &now->anti_affinity})
+      for (const auto& term : *list)
+        terms.put({key, ++i}, {}, term.selector);
+    rules.emplace(key, std::move(*now));
+  }
 };
 
 /// What others' rules may look at; a mere status does not matter.
-bool matters(const api::object_ptr& now, const api::object_ptr& before) {
+bool matters(const cache& c, const api::object_ptr& now, const api::object_ptr& before) {
   if (!now || !before || now->meta.labels != before->meta.labels)
     return true;
-  auto is = views::pod::from(*now);
-  auto was = views::pod::from(*before);
+  auto is = c.shared_view<views::pod>(of::pods, now);
+  auto was = c.shared_view<views::pod>(of::pods, before);
   return is && was && (is->node != was->node || is->ended() != was->ended());
 }
 
-std::vector<eviction::neighbour> neighbours(const cache& c, const std::string& topology) {
+/// `own`: the namespace of the pod that has the term.
+std::vector<eviction::neighbour> neighbours(const cache& c, const views::pod_term& term,
+                                            const std::string& own) {
+  std::set<std::string> spaces{term.namespaces.begin(), term.namespaces.end()};
+  spaces.insert(own);
+  for (const auto& ns : c.selected(of::namespaces, "", term.namespace_selector))
+    spaces.insert(ns->meta.name);
   std::vector<eviction::neighbour> out;
-  for (const auto& o : c.all(of::pods)) {
-    auto p = c.shared_view<views::pod>(of::pods, o);
-    auto node = p && p->active() ? c.get(of::nodes, "", p->node) : nullptr;
-    if (!node)
-      continue;
-    if (auto at = node->meta.labels.find(topology); at != node->meta.labels.end())
-      out.push_back(
-        {.uid = p->meta.uid, .ns = p->meta.ns, .labels = p->meta.labels, .domain = at->second});
-  }
+  for (const auto& ns : spaces)
+    for (const auto& o : c.selected(of::pods, ns, term.selector)) {
+      auto p = c.shared_view<views::pod>(of::pods, o);
+      auto node = p && p->active() ? c.get(of::nodes, "", p->node) : nullptr;
+      if (!node)
+        continue;
+      if (auto at = node->meta.labels.find(term.topology); at != node->meta.labels.end())
+        out.push_back(
+          {.uid = p->meta.uid, .ns = p->meta.ns, .labels = p->meta.labels, .domain = at->second});
+    }
   return out;
 }
 
@@ -44,25 +68,25 @@ registration affinity_eviction_controller(const dependencies&) {
   out.component = "affinity-eviction-controller";
   out.reads = {of::pods, of::nodes, of::namespaces};
   auto known = std::make_shared<ruled_pods>();
-  out.concerns = [known](const cache&, const resource& of, const api::object_ptr& now,
+  out.concerns = [known](const cache& c, const resource& of, const api::object_ptr& now,
                          const api::object_ptr& before, keys& due) {
-    const auto& meta = (now ? now : before)->meta;
-    if (of == of::pods) {
-      auto rules = now ? eviction::lasting_rules(*now) : std::nullopt;
-      if (rules) {
-        known->rules.insert_or_assign(key_of(meta), std::move(*rules));
-        due.insert(key_of(meta));
-      } else {
-        known->rules.erase(key_of(meta));
-        known->broken.erase(key_of(meta));
-      }
-    }
-    if (known->rules.empty()
-        || (of == of::pods ? !matters(now, before)
-                           : now && before && now->meta.labels == before->meta.labels))
+    if (of != of::pods) {
+      if (!now || !before || now->meta.labels != before->meta.labels)
+        for (const auto& [key, rules] : known->rules)
+          due.insert(key);
       return;
-    for (const auto& [key, rules] : known->rules)
+    }
+    auto rules = now ? eviction::lasting_rules(*now) : std::nullopt;
+    if (!rules && known->rules.empty())
+      return;
+    auto key = key_of((now ? now : before)->meta);
+    if (rules)
       due.insert(key);
+    known->put(key, std::move(rules));
+    if (!known->terms.empty() && matters(c, now, before))
+      for (const auto& pod : {now, before})
+        if (pod)
+          known->terms.matching({}, pod->meta.labels, [&](const auto& t) { due.insert(t.first); });
   };
   out.plan = [known](const cache& c, const std::string& key, const moment& m) -> actions {
     auto rules = known->rules.find(key);
@@ -74,7 +98,10 @@ registration affinity_eviction_controller(const dependencies&) {
     eviction::observed o{.now = m.now,
                          .rules = rules->second,
                          .node = node->meta,
-                         .neighbours = [&](const std::string& t) { return neighbours(c, t); },
+                         .neighbours =
+                           [&](const views::pod_term& term) {
+                             return neighbours(c, term, rules->second.meta.ns);
+                           },
                          .namespace_labels =
                            [&](const std::string& ns) {
                              auto found = c.get(of::namespaces, "", ns);

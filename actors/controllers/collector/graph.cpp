@@ -68,18 +68,15 @@ void graph::link(id n, std::vector<edge> owners) {
   if (nodes_[n].owners == owners)
     return;
   auto before = std::exchange(nodes_[n].owners, std::move(owners));
-  for (const auto& e : nodes_[n].owners) {
-    auto& dependents = nodes_[e.owner].dependents;
-    if (std::find(dependents.begin(), dependents.end(), n) == dependents.end())
-      dependents.push_back(n);
-  }
+  for (const auto& e : nodes_[n].owners)
+    nodes_[e.owner].dependents.insert(n);
   std::set<id> still;
   if (!before.empty())
     for (const auto& e : nodes_[n].owners)
       still.insert(e.owner);
   for (const auto& e : before) {
     if (!still.contains(e.owner))
-      std::erase(nodes_[e.owner].dependents, n);
+      nodes_[e.owner].dependents.erase(n);
     if (nodes_[e.owner].foreground)
       touch(e.owner); // one obstacle less
     drop_if_unused(e.owner);
@@ -225,6 +222,11 @@ std::vector<identity> graph::dependents(const std::string& uid) const {
       out.push_back(nodes_[d].who);
   std::sort(out.begin(), out.end());
   return out;
+}
+
+bool graph::has_dependents(const std::string& uid) const {
+  auto at = by_uid_.find(uid);
+  return at != by_uid_.end() && !nodes_[at->second].dependents.empty();
 }
 
 bool graph::blocked(const std::string& uid) const {

@@ -65,6 +65,7 @@ public:
   const identity* shown(const std::string& uid) const;
   owner_state state_of(const api::metadata& dependent, const api::owner& owner) const;
   std::vector<identity> dependents(const std::string& uid) const;
+  bool has_dependents(const std::string& uid) const;
   /// A dependent that exists and holds up the owner's foreground deletion.
   bool blocked(const std::string& uid) const;
   /// A dependent waits for its own dependents: perhaps a circle.
@@ -81,7 +82,7 @@ private:
   struct entry {
     identity who;
     std::vector<edge> owners;
-    std::vector<id> dependents;
+    std::set<id> dependents;
     bool seen = false;   // some informer shows it
     bool absent = false; // it was seen, and is gone
     bool deleting = false;

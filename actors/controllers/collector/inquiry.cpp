@@ -34,7 +34,7 @@ std::vector<inquiry::question> inquiry::questions(graph& g, const followed& vers
   auto out = std::exchange(due_, {});
   auto owners = g.questions();
   for (auto& [uid, who] : std::exchange(waiting_, {}))
-    if (g.shown(uid) == nullptr && !g.dependents(uid).empty())
+    if (g.shown(uid) == nullptr && g.has_dependents(uid))
       owners.push_back(std::move(who));
   for (auto& who : owners) {
     auto of = kept_elsewhere(who.of) ? version_of(who.of) : who.of;

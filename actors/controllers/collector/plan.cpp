@@ -101,12 +101,13 @@ std::optional<observed> observe(const graph& g, const identity& who, const looku
   observed o{.of = who.of, .meta = std::move(*meta), .owners = {}};
   for (const auto& owner : o.meta.owners)
     o.owners.push_back(g.state_of(o.meta, owner));
-  auto dependents = g.dependents(who.uid);
-  o.has_dependents = !dependents.empty();
-  o.blocked = g.blocked(who.uid);
-  o.dependent_waits = g.dependent_waits(who.uid);
+  // Only what the plan will read: an owner is observed again for each dependent that goes.
+  o.has_dependents = g.has_dependents(who.uid);
+  o.blocked = o.meta.deleted && g.blocked(who.uid);
+  o.dependent_waits = !o.meta.deleted && std::ranges::count(o.owners, owner_state::waiting) > 0
+                      && g.dependent_waits(who.uid);
   if (o.meta.deleted && holds(o.meta, orphan))
-    for (const auto& d : dependents)
+    for (const auto& d : g.dependents(who.uid))
       if (auto found = find(d); found && found->uid == d.uid)
         o.dependents.emplace_back(d.of, std::move(*found));
   return o;

@@ -33,6 +33,8 @@ struct daemon : views::pod {
   static result<daemon> from(const api::object& o);
 };
 
+class ledger;
+
 struct observed {
   instant now{};
   std::uint64_t seed = 0; // of the names of new pods
@@ -42,6 +44,8 @@ struct observed {
   workload::observed_history revisions;
   const workload::relapses& ended; // by node name
   std::optional<failure> trouble{};
+  /// Null, or all nodes and the set's own pods; then `nodes` is empty, and `pods` are the orphans.
+  const ledger* sorted = nullptr;
 };
 
 } // namespace troupe::daemon_set

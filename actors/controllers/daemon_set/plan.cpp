@@ -1,5 +1,6 @@
 #include "actors/controllers/daemon_set/plan.hpp"
 
+#include "actors/controllers/daemon_set/ledger.hpp"
 #include "actors/controllers/json.hpp"
 #include "actors/controllers/names.hpp"
 
@@ -44,6 +45,8 @@ public:
     for (const auto* r : history)
       if (r->pod_template == set_.pod_template)
         current_.insert(hash_of(*r));
+    if (o_.sorted != nullptr)
+      draw_from(*o_.sorted);
     report();
     if (set_.meta.deleted)
       return by_.done();
@@ -67,15 +70,61 @@ private:
       desired_ += fits == fit::belongs ? 1 : 0;
     }
     for (const auto& pod : o_.pods)
+      pods_.push_back(pod.get());
+    if (o_.sorted != nullptr) {
+      std::map<std::string_view, const daemon*> own;
+      for (const auto& node : o_.sorted->open())
+        for (const auto& [name, pod] : add_post(node, o_.sorted->at(node)).pods)
+          own.emplace(name, pod.get());
+      for (const auto& [name, pod] : own)
+        pods_.push_back(pod);
+    }
+    for (const auto* pod : pods_)
       if (by_.keeps(workload::pods, pod->meta, control::tie_of(pod->meta, set_.meta, set_.selector))
           && !(pod->ended() && pod->meta.deleted))
-        posts_[pod->target].pods.push_back(pod.get());
+        posts_[pod->target].pods.push_back(pod);
     auto rank = [](const daemon* p) {
       return std::tuple{!p->active(), p->node.empty(), p->meta.created, !p->ready()};
     };
     for (auto& [node, at] : posts_)
       std::stable_sort(at.pods.begin(), at.pods.end(),
                        [&](const auto* a, const auto* b) { return rank(a) < rank(b); });
+  }
+
+  const ledger::place& add_post(const std::string& node, const ledger::place& p) {
+    posts_[node] = {.exists = p.exists, .fits = p.fits};
+    desired_ += p.fits == fit::belongs ? 1 : 0;
+    return p;
+  }
+
+  /// Makes posts of as many nodes of each bunch as this plan can act on, and counts the others.
+  void draw_from(const ledger& all) {
+    using state = ledger::state;
+    auto total = desired_;
+    std::int64_t down = 0;
+    for (const auto& [of, nodes] : all.bunches()) {
+      total += std::ssize(nodes);
+      down += of.first == state::serving ? 0 : std::ssize(nodes);
+    }
+    auto room = surges() ? set_.max_surge.of(total, true)
+                         : std::max<std::int64_t>(set_.max_unavailable.of(total, true), 1) - down;
+    for (const auto& [of, nodes] : all.bunches()) {
+      const auto is = of.first;
+      const bool updated = is != state::vacant && current_.contains(of.second);
+      const bool rolls = set_.rolls && !updated && is != state::leaving;
+      auto most = is == state::vacant || (rolls && is == state::starting) ? workload::burst
+                  : rolls ? std::clamp<std::int64_t>(room, 0, workload::burst)
+                          : 0;
+      auto left = std::ssize(nodes);
+      for (auto node = nodes.begin(); most > 0 && left > 0; ++node, --most, --left)
+        for (const auto& [name, pod] : add_post(*node, all.at(*node)).pods)
+          posts_[*node].pods.push_back(pod.get());
+      desired_ += left;
+      others_.scheduled += is == state::vacant ? 0 : left;
+      others_.serving += is == state::serving ? left : 0;
+      others_.down += is == state::serving ? 0 : left;
+      others_.updated += updated ? left : 0;
+    }
   }
 
   bool surges() const { return set_.max_surge.value > 0; }
@@ -85,12 +134,16 @@ private:
            && workload::available(*pod, set_.min_ready_seconds, o_.now, by_);
   }
   bool in_use(const std::string& hash) const {
-    return std::any_of(o_.pods.begin(), o_.pods.end(),
-                       [&](const auto& p) { return hash_of(p->meta) == hash; });
+    auto has_it = [&](const auto& bunch) {
+      return bunch.first.first != ledger::state::vacant && bunch.first.second == hash;
+    };
+    return std::ranges::any_of(pods_, [&](const auto* p) { return hash_of(p->meta) == hash; })
+           || (o_.sorted != nullptr && std::ranges::any_of(o_.sorted->bunches(), has_it));
   }
 
   void report() {
-    std::int64_t scheduled = 0, misplaced = 0, ready = 0, available = 0, updated = 0;
+    std::int64_t scheduled = others_.scheduled, misplaced = 0, ready = others_.serving,
+                 available = others_.serving, updated = others_.updated;
     for (const auto& [node, at] : posts_) {
       if (!at.exists || at.pods.empty())
         continue;
@@ -135,7 +188,7 @@ private:
   }
 
   void roll_old_first() {
-    auto room = std::max<std::int64_t>(set_.max_unavailable.of(desired_, true), 1);
+    auto room = std::max<std::int64_t>(set_.max_unavailable.of(desired_, true), 1) - others_.down;
     for (const auto& [node, at] : posts_)
       if (at.fits == fit::belongs && !serves(at.updated) && !serves(at.outdated))
         --room;
@@ -199,7 +252,14 @@ private:
   const observed& o_;
   const view& set_;
   workload::parent by_;
+  std::vector<const daemon*> pods_;   // orphans, then its own; without those in bunches
   std::map<std::string, post> posts_; // by node name
+  struct {
+    std::int64_t scheduled = 0;
+    std::int64_t serving = 0;
+    std::int64_t down = 0;
+    std::int64_t updated = 0;
+  } others_; // nodes that are not among the posts
   std::set<std::string, std::less<>>
     current_;                       // hashes of the revisions that have the set's template
   std::vector<std::string> vacant_; // nodes that get a pod

@@ -12,10 +12,7 @@ void deployments_of(const cache& c, const api::object& set, keys& out) {
       out.insert(key_of(set.meta.ns, owner->name));
     return;
   }
-  for (const auto& o : c.in(of::deployments, set.meta.ns))
-    if (auto d = c.shared_view<views::deployment>(of::deployments, o);
-        d && d->selector.matches(set.meta.labels))
-      out.insert(key_of(o->meta));
+  c.add_selecting(of::deployments, cache::selector_of<views::deployment>, set.meta, out);
 }
 
 /// Pods matter only to Recreate, and only when one is over.
@@ -49,10 +46,9 @@ actions plan(const cache& c, const std::string& key, const moment& m) {
     return {};
   auto sets =
     c.views<views::replica_set>(of::replica_sets, c.owned(of::replica_sets, ns, d->meta.uid));
-  for (const auto& o : c.orphans(of::replica_sets, ns))
-    if (d->selector.matches(o->meta.labels))
-      if (auto s = c.view<views::replica_set>(of::replica_sets, o))
-        sets.push_back(std::move(*s));
+  for (const auto& o : c.orphans(of::replica_sets, ns, d->selector))
+    if (auto s = c.view<views::replica_set>(of::replica_sets, o))
+      sets.push_back(std::move(*s));
   auto running = d->recreate ? running_pods(c, sets) : std::map<std::string, std::int64_t>{};
   return deployment::plan({.now = m.now,
                            .deployment = std::move(*d),

@@ -22,6 +22,10 @@ struct observed {
   std::vector<views::pod> pods; // of its namespace: those that it selects
   /// By uid of a pod's controller. Looked at only when the budget needs_scale().
   std::map<std::string, keeper> keepers{};
+  // Selected pods that are not among `pods`. None is named as disrupted, and for each there is one
+  // among `pods` with the same controller.
+  std::int64_t other_pods = 0;
+  std::int64_t other_healthy = 0;
 };
 
 } // namespace troupe::disruption

@@ -50,7 +50,7 @@ result<std::int64_t> scale_of(const observed& o) {
 result<void> set_goal(const observed& o, counts& to) {
   const auto& b = o.budget;
   // A budget that names no number expects no pods, and so allows no eviction.
-  to.expected = b.min_available ? static_cast<std::int64_t>(o.pods.size()) : 0;
+  to.expected = b.min_available ? std::ssize(o.pods) + o.other_pods : 0;
   if (needs_scale(b)) {
     OR_RETURN(to.expected, scale_of(o));
   }
@@ -63,7 +63,7 @@ result<void> set_goal(const observed& o, counts& to) {
 
 void count(const observed& o, counts& to) {
   to.observed_generation = o.budget.meta.generation;
-  to.healthy = 0;
+  to.healthy = o.other_healthy;
   to.disrupted.clear();
   for (const auto& p : o.pods) {
     if (p.meta.deleted)

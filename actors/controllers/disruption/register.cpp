@@ -1,8 +1,10 @@
 #include "actors/controllers/custom_kinds/plan.hpp"
 #include "actors/controllers/disruption/keepers.hpp"
+#include "actors/controllers/disruption/ledger.hpp"
 #include "actors/controllers/disruption/plan.hpp"
 #include "actors/controllers/disruption/spared.hpp"
 #include "actors/controllers/registrations.hpp"
+#include "actors/controllers/shell/ledgers.hpp"
 
 namespace troupe::control {
 namespace {
@@ -10,37 +12,26 @@ namespace {
 using disruption::budgets;
 using views::disruption_budget;
 
-/// The budgets of a namespace that `meant` is true of.
-template <class F> void budgets_in(const cache& c, const std::string& ns, F meant, keys& due) {
-  for (const auto& o : c.in(budgets, ns))
-    if (auto b = c.shared_view<disruption_budget>(budgets, o); b && meant(*b))
-      due.insert(key_of(o->meta));
-}
+using budget_sums = ledgers<disruption::ledger>;
 
-void concerns_budget(const cache& c, const resource& of, const api::object_ptr& now,
-                     const api::object_ptr& before, keys& due) {
+void concerns_budget(budget_sums& sums, const cache& c, const resource& of,
+                     const api::object_ptr& now, const api::object_ptr& before, keys& due) {
   const auto& meta = (now ? now : before)->meta;
   if (of == budgets) {
     due.insert(key_of(meta));
   } else if (of == of::pods) {
-    auto selects = [&](const disruption_budget& b) {
-      return (now && b.selector.matches(now->meta.labels))
-             || (before && b.selector.matches(before->meta.labels));
-    };
-    budgets_in(c, meta.ns, selects, due);
+    keys selecting;
+    for (const auto& pod : {now, before})
+      if (pod)
+        c.add_selecting(budgets, cache::selector_of<disruption_budget>, pod->meta, selecting);
+    for (const auto& key : selecting)
+      sums.note(key, of, meta.name);
+    due.merge(selecting);
   } else if (!now || !before || now->meta.generation != before->meta.generation) {
-    budgets_in(c, meta.ns, disruption::needs_scale, due); // a status says nothing of the scale
+    for (const auto& o : c.in(budgets, meta.ns)) // a status says nothing of the scale
+      if (auto b = c.shared_view<disruption_budget>(budgets, o); b && disruption::needs_scale(*b))
+        due.insert(key_of(o->meta));
   }
-}
-
-std::vector<views::pod> selected(const cache& c, const std::string& ns,
-                                 const api::label_selector& by) {
-  std::vector<views::pod> out;
-  for (const auto& o : c.in(of::pods, ns))
-    if (by.matches(o->meta.labels))
-      if (auto pod = c.view<views::pod>(of::pods, o))
-        out.push_back(std::move(*pod));
-  return out;
 }
 
 } // namespace
@@ -56,17 +47,32 @@ registration disruption_controller(const dependencies& with) {
                of::replication_controllers,
                disruption::stateful_sets,
                custom_kinds::definitions};
-  out.concerns = concerns_budget;
+  auto sums = std::make_shared<budget_sums>();
+  out.concerns = [sums](const cache& c, const resource& of, const api::object_ptr& now,
+                        const api::object_ptr& before, keys& due) {
+    if (of == budgets) // a pod's change is not noted under a selector that does not match it
+      if (auto is = cache::selector_of<disruption_budget>(c, of, now);
+          before && is != cache::selector_of<disruption_budget>(c, of, before))
+        sums->forget(key_of(before->meta));
+    concerns_budget(*sums, c, of, now, before, due);
+  };
   auto known = std::make_shared<disruption::keepers>(with.catalog);
-  out.plan = [known](const cache& c, const std::string& key, const moment& m) -> actions {
-    auto [ns, name] = parts_of(key);
-    auto budget = c.view<disruption_budget>(budgets, c.get(budgets, ns, name));
+  out.plan = [known, sums](const cache& c, const std::string& key, const moment& m) -> actions {
+    auto place = parts_of(key);
+    const auto& ns = place.first;
+    auto budget = c.view<disruption_budget>(budgets, c.get(budgets, ns, place.second));
     if (!budget) {
       known->forget(key);
       return {};
     }
     disruption::observed o{.now = m.now, .budget = std::move(*budget)};
-    o.pods = selected(c, ns, o.budget.selector);
+    auto members = [&](const auto& add) {
+      add(of::pods, c.selected(of::pods, ns, o.budget.selector));
+    };
+    auto enter = [&](disruption::ledger& to, const resource& of, const std::string& pod) {
+      to.put(pod, c.shared_view<views::pod>(of, c.get(of, ns, pod)));
+    };
+    sums->of(key, o.budget, members, enter).show(o);
     if (disruption::needs_scale(o.budget)) {
       auto keepers = known->of(c, key, o.pods);
       if (!keepers)

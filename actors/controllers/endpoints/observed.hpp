@@ -24,6 +24,8 @@ struct observed {
   bool suspended = false;
   std::set<std::string> seen{};
   std::map<std::string, std::string> zones{}; // of nodes, where they have one
+  /// How many more slices it has. They are right and not empty, and `pods` leaves out their pods.
+  std::size_t other_slices = 0;
 };
 
 /// Endpoints that somebody else keeps, for a Service without a selector.

@@ -28,6 +28,7 @@ struct slice_family {
   api::string_map labels;
   const char* address_type = "IPv4";
   bool placeholder = true; // without endpoints there is one empty slice
+  std::size_t others = 0;  // slices of the family that are left as they are
 };
 using endpoints_by_ports =
   std::map<std::vector<views::endpoint_port>, std::map<std::string, views::endpoint>>; // by key_of

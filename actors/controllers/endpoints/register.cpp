@@ -1,5 +1,6 @@
-#include "actors/controllers/endpoints/plan.hpp"
+#include "actors/controllers/endpoints/ledger.hpp"
 #include "actors/controllers/registrations.hpp"
+#include "actors/controllers/shell/ledgers.hpp"
 
 namespace troupe::control {
 namespace {
@@ -17,101 +18,167 @@ bool is_managed_by(const api::object& slice, const char* manager) {
   return at != slice.meta.labels.end() && at->second == manager;
 }
 
-bool selects(const views::service& s, const api::string_map& labels) {
-  if (!endpoints::concerns_us(s))
-    return false;
-  for (const auto& [key, value] : s.selector)
-    if (auto at = labels.find(key); at == labels.end() || at->second != value)
-      return false;
-  return true;
+std::optional<api::label_selector> service_selector(const cache& c, const resource& of,
+                                                    const api::object_ptr& o) {
+  auto service = c.shared_view<views::service>(of, o);
+  return service ? endpoints::selector_of(*service) : std::nullopt;
 }
 
-void services_of_pod(const cache& c, const api::object& pod, keys& out) {
-  for (const auto& o : c.in(of::services, pod.meta.ns))
-    if (auto s = c.shared_view<views::service>(of::services, o); s && selects(*s, pod.meta.labels))
-      out.insert(key_of(o->meta));
-}
+/// What the controllers of EndpointSlices and of Endpoints share. In their ledgers a change of
+/// `of::nodes` names a pod whose node has another zone, or has become or ceased to be suspect.
+template <class Ledger> class endpoint_books {
+public:
+  explicit endpoint_books(suspects_ptr suspects) : suspects_(std::move(suspects)) {}
 
-/// Services with a pod on one of the nodes.
-void touched(const cache& c, const std::set<std::string>& nodes, keys& due) {
-  for (const auto& node : nodes)
-    for (const auto& o : c.pods_on(node))
-      services_of_pod(c, *o, due);
-}
-
-void concerns(const cache& c, const resource& of, const api::object_ptr& now,
-              const api::object_ptr& before, keys& due) {
-  if (of == of::nodes) {
-    if (now && before && zone_of(now) != zone_of(before)) // a new node has no pods yet
-      touched(c, {now->meta.name}, due);
-    return;
-  }
-  for (const auto& o : {now, before}) {
-    if (!o)
-      continue;
-    if (of == of::pods) {
-      services_of_pod(c, *o, due);
-    } else if (of == of::endpoint_slices) {
-      if (auto at = o->meta.labels.find("kubernetes.io/service-name"); at != o->meta.labels.end())
-        due.insert(key_of(o->meta.ns, at->second));
-    } else { // services, and Endpoints by the same name
-      due.insert(key_of(o->meta));
+  void concerns(const cache& c, const resource& of, const api::object_ptr& now,
+                const api::object_ptr& before, keys& due) {
+    if (of == of::nodes) {
+      if (zone_of(now) != zone_of(before))
+        touch(c, (now ? now : before)->meta.name, due);
+      return;
+    }
+    for (const auto& o : {now, before}) {
+      if (!o)
+        continue;
+      if (of == of::pods) {
+        if (o == now || !now || now->meta.labels != o->meta.labels)
+          note_pod(c, of, o->meta, due);
+      } else if (of == of::endpoint_slices) {
+        if (auto at = o->meta.labels.find("kubernetes.io/service-name"); at != o->meta.labels.end())
+          due.insert(key_of(o->meta.ns, at->second));
+        if (const auto* owner = o->meta.controller(); owner != nullptr && owner->kind == "Service")
+          all_.note(*due.insert(key_of(o->meta.ns, owner->name)).first, of, o->meta.name);
+      } else { // services, and Endpoints by the same name
+        all_.note(*due.insert(key_of(o->meta)).first, of, o->meta.name);
+      }
     }
   }
-}
 
-std::optional<endpoints::observed> observe(const cache& c, const std::string& key, const moment& m,
-                                           const suspects_board& suspects) {
-  auto [ns, name] = parts_of(key);
-  auto service = c.view<views::service>(of::services, c.get(of::services, ns, name));
-  if (!service || !endpoints::concerns_us(*service))
-    return std::nullopt;
-  endpoints::observed o{.seed = m.seed, .service = std::move(*service), .pods = {}};
-  for (const auto& p : c.in(of::pods, ns))
-    if (selects(o.service, p->meta.labels))
-      if (auto pod = c.view<views::pod>(of::pods, p))
-        o.pods.push_back(std::move(*pod));
-  for (const auto& s : c.owned(of::endpoint_slices, ns, o.service.meta.uid))
-    if (is_managed_by(*s, endpoints::manager))
-      if (auto slice = c.view<views::endpoint_slice>(of::endpoint_slices, s))
-        o.slices.push_back(std::move(*slice));
-  for (const auto& p : o.pods)
-    if (auto zone = p.node.empty() ? std::string{} : zone_of(c.get(of::nodes, {}, p.node));
-        !zone.empty())
-      o.zones.emplace(p.node, std::move(zone));
-  o.legacy = c.view<views::endpoints>(of::endpoints, c.get(of::endpoints, ns, name));
-  auto note = suspects.get();
-  o.suspects = std::move(note.nodes);
-  o.suspended = note.suspended;
-  o.seen = std::move(note.seen);
-  return o;
-}
+  void tick(const cache& c, keys& due) {
+    auto now = suspects_->get();
+    auto last = std::exchange(note_, now).value_or(suspects_note{});
+    if (now == last)
+      return;
+    if (now.suspended == last.suspended && (!now.suspended || now.seen == last.seen)) {
+      last.nodes.merge(now.nodes);
+      for (const auto& node : last.nodes)
+        touch(c, node, due);
+      return;
+    }
+    all_.clear(); // who was held back may become ready
+    for (const auto& o : c.all(of::services))
+      due.insert(key_of(o->meta));
+  }
 
-registration controller(std::string name, const resource& writes, suspects_ptr suspects,
-                        actions (*decide)(const endpoints::observed&)) {
+  actions plan(const cache& c, const std::string& key, const moment& m) {
+    auto place = parts_of(key);
+    auto service =
+      c.shared_view<views::service>(of::services, c.get(of::services, place.first, place.second));
+    auto selector = service ? endpoints::selector_of(*service) : std::nullopt;
+    if (!selector) {
+      all_.forget(key);
+      return {};
+    }
+    const auto& meta = service->meta;
+    auto members = [&](const auto& add) {
+      add(of::pods, c.selected(of::pods, meta.ns, *selector));
+      add(of::endpoint_slices, c.owned(of::endpoint_slices, meta.ns, meta.uid));
+    };
+    auto& ledger = all_.of(key, service, members, [&](Ledger& to, const auto& of, const auto& name) {
+      if (of == of::pods || of == of::nodes)
+        to.put_pod(name, c.shared_view<views::pod>(of::pods, c.get(of::pods, meta.ns, name)),
+                   of == of::nodes);
+      else if (of != of::services)
+        enter_own(to, c, meta, name);
+    });
+    endpoints::observed o{.seed = m.seed, .service = *service, .pods = {}};
+    return decide(ledger, c, o);
+  }
+
+private:
+  void note_pod(const cache& c, const resource& as, const api::metadata& pod, keys& due) {
+    keys selecting;
+    c.add_selecting(of::services, service_selector, pod, selecting);
+    for (const auto& key : selecting)
+      all_.note(key, as, pod.name);
+    due.merge(selecting);
+  }
+
+  void touch(const cache& c, const std::string& node, keys& due) {
+    for (const auto& o : c.pods_on(node))
+      note_pod(c, of::nodes, o->meta, due);
+  }
+
+  static void enter_own(endpoints::slice_ledger& to, const cache& c, const api::metadata& service,
+                        const std::string& name) {
+    auto o = c.get(of::endpoint_slices, service.ns, name);
+    const auto* owner = o && is_managed_by(*o, endpoints::manager) ? o->meta.controller() : nullptr;
+    if (owner == nullptr || owner->uid != service.uid)
+      o = nullptr;
+    to.put_slice(name, c.shared_view<views::endpoint_slice>(of::endpoint_slices, o));
+  }
+  static void enter_own(endpoints::legacy_ledger& to, const cache&, const api::metadata&,
+                        const std::string&) {
+    to.doubt();
+  }
+
+  /// Adds what is known of the nodes of its pods. Suspicion is as the last tick saw it.
+  void add_nodes(const cache& c, endpoints::observed& o) {
+    if (!note_)
+      note_ = suspects_->get();
+    o.suspended = note_->suspended;
+    std::set<std::string_view> done{""};
+    for (const auto& p : o.pods) {
+      if (!done.insert(p.node).second)
+        continue;
+      if (auto zone = zone_of(c.get(of::nodes, {}, p.node)); !zone.empty())
+        o.zones.emplace(p.node, std::move(zone));
+      if (note_->nodes.contains(p.node))
+        o.suspects.insert(p.node);
+      if (note_->seen.contains(p.node))
+        o.seen.insert(p.node);
+    }
+  }
+
+  actions decide(endpoints::slice_ledger& ledger, const cache& c, endpoints::observed& o) {
+    ledger.show(o);
+    add_nodes(c, o);
+    auto out = endpoints::plan_slices(o);
+    ledger.planned(o, out);
+    return out;
+  }
+  actions decide(endpoints::legacy_ledger& ledger, const cache& c, endpoints::observed& o) {
+    if (!ledger.show(o, [&](endpoints::observed& with) { add_nodes(c, with); }))
+      return {};
+    const auto& meta = o.service.meta;
+    o.legacy = c.view<views::endpoints>(of::endpoints, c.get(of::endpoints, meta.ns, meta.name));
+    auto out = endpoints::plan_endpoints(o);
+    ledger.planned(out);
+    return out;
+  }
+
+  suspects_ptr suspects_;
+  std::optional<suspects_note> note_;
+  ledgers<Ledger> all_;
+};
+
+/// A write replaces the whole list of addresses, so changes gather after a long one: for `per_kib`
+/// of each KiB beyond the first 8, and at most for `longest`.
+template <class Ledger>
+registration endpoint_controller(const std::string& name, const resource& writes,
+                                 suspects_ptr suspects, duration per_kib, duration longest) {
+  using books = endpoint_books<Ledger>;
+  auto own = std::make_shared<books>(std::move(suspects));
   registration out;
   out.name = name;
   out.component = name + "-controller";
   out.reads = {of::services, of::pods, of::nodes, writes};
-  out.concerns = concerns;
-  out.plan = [=](const cache& c, const std::string& key, const moment& m) -> actions {
-    auto o = observe(c, key, m, *suspects);
-    return o ? decide(*o) : actions{};
-  };
-  auto last = std::make_shared<suspects_note>();
+  out.concerns = std::bind_front(&books::concerns, own);
+  out.plan = std::bind_front(&books::plan, own);
   out.every = look_for_suspects;
-  out.tick = [=](const cache& c, instant, keys& due) {
-    auto now = suspects->get();
-    if (now == *last)
-      return;
-    auto both = now.nodes;
-    both.insert(last->nodes.begin(), last->nodes.end());
-    if (now.suspended == last->suspended && (!now.suspended || now.seen == last->seen))
-      touched(c, both, due);
-    else // who was held back may become ready
-      for (const auto& o : c.all(of::services))
-        due.insert(key_of(o->meta));
-    *last = std::move(now);
+  out.tick = [own](const cache& c, instant, keys& due) { own->tick(c, due); };
+  out.pause = [=](const cache&, const std::string&, const actions& plan) {
+    return std::min(longest, (static_cast<std::int64_t>(plan.bytes() >> 10) - 8) * per_kib);
   };
   return out;
 }
@@ -119,11 +186,13 @@ registration controller(std::string name, const resource& writes, suspects_ptr s
 } // namespace
 
 registration endpoint_slice_controller(const dependencies& with) {
-  return controller("endpointslice", of::endpoint_slices, with.suspects, endpoints::plan_slices);
+  return endpoint_controller<endpoints::slice_ledger>("endpointslice", of::endpoint_slices,
+                                                      with.suspects, 1ms, 250ms);
 }
 
 registration endpoints_controller(const dependencies& with) {
-  return controller("endpoints", of::endpoints, with.suspects, endpoints::plan_endpoints);
+  return endpoint_controller<endpoints::legacy_ledger>("endpoints", of::endpoints, with.suspects,
+                                                       10ms, 2s);
 }
 
 registration endpoint_slice_mirroring_controller(const dependencies&) {

@@ -148,11 +148,12 @@ void check_repeated(const slice_family& of, const endpoints_by_ports& wanted) {
   for (const auto& [key, value] : of.labels)
     labels += key.size() + value.size();
   std::size_t sum = 0;
+  std::size_t others = of.others; // taken to be like the first
   for (const auto& [port_set, endpoints] : wanted) {
     auto each = labels;
     for (const auto& p : port_set)
       each += port_bytes + p.name.size() + p.app_protocol.size();
-    sum += each * (endpoints.size() / per_slice + 1);
+    sum += each * (endpoints.size() / per_slice + 1 + std::exchange(others, 0));
   }
   if (sum > most_repeated_bytes)
     throw std::length_error("its labels and ports, repeated in each EndpointSlice, would take "
@@ -223,8 +224,11 @@ control::actions plan_slices(const observed& o) {
   if (o.suspended)
     for (auto& [port_set, endpoints] : wanted)
       keep_out(o, endpoints);
-  return settle({.owner = o.service.meta, .labels = labels_of(o.service)}, std::move(wanted),
-                o.slices, o.seed);
+  return settle({.owner = o.service.meta,
+                 .labels = labels_of(o.service),
+                 .placeholder = o.other_slices == 0,
+                 .others = o.other_slices},
+                std::move(wanted), o.slices, o.seed);
 }
 
 } // namespace troupe::endpoints

@@ -33,6 +33,11 @@ public:
       to.pods.push_back(pod);
   }
 
+  std::size_t open_pods(const api::metadata& job) const {
+    auto found = crews_.find(control::key_of(job.ns, job.uid));
+    return found == crews_.end() ? 0 : found->second.open.size();
+  }
+
 private:
   struct crew {
     std::int64_t size = 0;                                     // all its pods
@@ -122,6 +127,11 @@ registration job_controller(const dependencies&) {
                     .trouble = m.trouble};
     crews->show(o);
     return job::plan(o);
+  };
+  out.pause = [crews](const cache& c, const std::string& key, const actions&) {
+    auto [ns, name] = parts_of(key);
+    auto job = c.get(workload::jobs.of, ns, name);
+    return workload::pause_for(job ? crews->open_pods(job->meta) : 0);
   };
   out.counts = workload::selected_pods<job::view>(workload::jobs);
   out.subject = [](const std::string& key) -> target {

@@ -42,8 +42,9 @@ void publish(watcher_pointer self) {
     std::erase_if(suspects, [&](const auto& n) { return !s.suspects.contains(n); });
   s.suspects = suspects;
   std::set<std::string> seen;
-  std::set_difference(s.nodes.begin(), s.nodes.end(), s.lost.begin(), s.lost.end(),
-                      std::inserter(seen, seen.end()));
+  if (suspended) // nobody reads it otherwise, and it is copied ten times a second
+    std::set_difference(s.nodes.begin(), s.nodes.end(), s.lost.begin(), s.lost.end(),
+                        std::inserter(seen, seen.end()));
   s.with.board->set({std::move(suspects), suspended, std::move(seen)});
 }
 

@@ -3,7 +3,6 @@
 #include <arpa/inet.h>
 #include <cstdlib>
 #include <optional>
-#include <set>
 
 namespace troupe::node_ipam {
 namespace {
@@ -33,25 +32,46 @@ std::string text(std::uint32_t base, int prefix) {
 
 } // namespace
 
+void subnets::note(const std::string& cidr, bool taken) {
+  auto r = parse(cidr);
+  if (!r)
+    return;
+  auto size = std::uint64_t{1} << (32 - r->prefix);
+  auto first = r->base & ~(size - 1);
+  for (auto [at, by] : {std::pair{first, taken ? 1 : -1}, std::pair{first + size, taken ? -1 : 1}})
+    if ((steps_[at] += by) == 0)
+      steps_.erase(at);
+}
+
+std::uint64_t subnets::first_free(std::uint64_t from, std::uint64_t size) const {
+  std::int64_t covering = 0;
+  for (auto [at, by] : steps_) {
+    if (covering == 0 && at >= from + size)
+      break;
+    covering += by;
+    if (covering == 0 && at > from) // a run ends
+      from += (at - from + size - 1) / size * size;
+  }
+  return from;
+}
+
 control::actions plan(const observed& o) {
   auto all = parse(o.cluster_cidr);
   if (!all || o.node_mask < all->prefix || o.node_mask > 30)
     return {};
   auto count = std::uint64_t{1} << (o.node_mask - all->prefix);
   auto size = std::uint64_t{1} << (32 - o.node_mask);
-  std::set<std::string> taken;
+  auto taken = o.taken;
   for (const auto& n : o.nodes)
-    taken.insert(n.pod_cidr);
+    taken.note(n.pod_cidr, true);
   control::actions out;
-  std::uint64_t next = 0;
   for (const auto& n : o.nodes) {
     if (!n.pod_cidr.empty() || n.meta.deleted)
       continue;
     std::string chosen;
-    for (; next < count && chosen.empty(); ++next) {
-      auto candidate = text(all->base + static_cast<std::uint32_t>(next * size), o.node_mask);
-      if (taken.insert(candidate).second)
-        chosen = candidate;
+    if (auto next = taken.first_free(all->base, size); next < all->base + count * size) {
+      chosen = text(static_cast<std::uint32_t>(next), o.node_mask);
+      taken.note(chosen, true);
     }
     if (chosen.empty()) {
       out.push_back(control::emit{.about = control::at(control::of::nodes, n.meta),

@@ -10,7 +10,7 @@ namespace troupe::pod_gc {
 
 struct observed {
   instant now{};
-  std::vector<views::pod> pods;       // of the whole cluster
+  std::vector<views::pod> pods;       // at least all that may have to go
   std::set<std::string> gone_nodes{}; // named by pods and missing for longer than `quarantine`
   std::int64_t threshold = 12500;     // ended pods that may stay; 0 or less: all
   /// Nodes that are not ready, and of which an administrator says that they are off: with the taint

@@ -43,46 +43,84 @@ void add_attached(const cache& c, pod_gc::observed& to) {
   }
 }
 
-/// A StatefulSet waits for the pods of a node that is off: they do not wait for the next round.
-void hurry_if_off(const cache& c, const resource& of, const api::object_ptr& now,
-                  const api::object_ptr&, keys& due) {
-  auto node = of == of::nodes ? now : nullptr;
-  if (of == of::pods && now && now->meta.deleted)
-    node = c.get(of::nodes, "", api::peek_text(*now->body, {"spec", "nodeName"}));
-  if (auto seen = c.shared_view<views::node>(of::nodes, node); seen && is_off(*seen))
-    due.insert("pods");
-}
+/// The few pods and nodes that a round has to look at.
+class gc_books {
+public:
+  explicit gc_books(std::int64_t threshold) : threshold_(threshold) {}
+
+  void concerns(const cache& c, const resource& of, const api::object_ptr& now,
+                const api::object_ptr& before, keys& due) {
+    const auto& meta = (now ? now : before)->meta;
+    std::string node;
+    if (of == of::nodes) {
+      node = meta.name;
+      auto seen = c.shared_view<views::node>(of, now);
+      mark(off_, node, seen && is_off(*seen));
+      mark(absent_, node, !now);
+    } else if (of == of::pods) {
+      auto phase = now ? api::peek_text(*now->body, {"status", "phase"}) : "";
+      auto on = now ? api::peek_text(*now->body, {"spec", "nodeName"}) : "";
+      mark(ended_, key_of(meta), !meta.deleted && (phase == "Succeeded" || phase == "Failed"));
+      mark(never_bound_, key_of(meta), now && meta.deleted && on.empty());
+      if (!on.empty() && !c.get(of::nodes, "", on))
+        absent_.insert(on);
+      node = meta.deleted ? on : "";
+    }
+    // A StatefulSet waits for the pods of a node that is off: they do not wait for the next round.
+    if (off_.contains(node))
+      due.insert("pods");
+  }
+
+  actions plan(const cache& c, const moment& m) {
+    std::erase_if(absent_, [&](const auto& node) { return c.pods_on(node).empty(); });
+    pod_gc::observed o{.now = m.now,
+                       .pods = {},
+                       .gone_nodes = missing_.look(absent_, {}, m.steady),
+                       .threshold = threshold_,
+                       .off_nodes = off_};
+    auto listed = never_bound_;
+    if (threshold_ > 0 && std::ssize(ended_) > threshold_)
+      listed.insert(ended_.begin(), ended_.end());
+    for (const auto* nodes : {&o.gone_nodes, &o.off_nodes})
+      for (const auto& node : *nodes)
+        for (const auto& pod : c.pods_on(node))
+          listed.insert(key_of(pod->meta));
+    for (const auto& key : listed) {
+      auto [ns, name] = parts_of(key);
+      if (auto pod = c.view<views::pod>(of::pods, c.get(of::pods, ns, name)))
+        o.pods.push_back(std::move(*pod));
+    }
+    if (!o.off_nodes.empty())
+      add_attached(c, o);
+    return pod_gc::plan(o);
+  }
+
+private:
+  static void mark(std::set<std::string>& in, const std::string& name, bool is) {
+    is ? (void)in.insert(name) : (void)in.erase(name);
+  }
+
+  std::int64_t threshold_;
+  std::set<std::string> ended_;       // keys of pods
+  std::set<std::string> never_bound_; // keys of pods that are being deleted
+  std::set<std::string> off_;
+  std::set<std::string> absent_; // nodes that do not exist, and that pods may name
+  pod_gc::absence missing_;
+};
 
 } // namespace
 
 registration pod_gc_controller(const dependencies& with) {
+  auto books = std::make_shared<gc_books>(with.settings->terminated_pods);
   registration out;
   out.name = "pod-gc";
   out.component = "pod-garbage-collector";
   out.reads = {of::pods, of::nodes, volume_protection::claims, pod_gc::attachments};
-  out.concerns = hurry_if_off;
+  out.concerns = std::bind_front(&gc_books::concerns, books);
   out.every = pod_gc::period;
   out.tick = [](const cache&, instant, keys& due) { due.insert("pods"); };
-  auto missing = std::make_shared<pod_gc::absence>();
-  out.plan = [=, threshold = std::int64_t{with.settings->terminated_pods}](
-               const cache& c, const std::string&, const moment& m) -> actions {
-    pod_gc::observed o{.now = m.now, .pods = {}, .threshold = threshold};
-    std::set<std::string> named;
-    for (auto& p : c.views<views::pod>(of::pods, c.all(of::pods))) {
-      if (!p.node.empty())
-        named.insert(p.node);
-      o.pods.push_back(std::move(p));
-    }
-    std::set<std::string> there;
-    for (const auto& n : c.all(of::nodes)) {
-      there.insert(n->meta.name);
-      if (auto node = c.shared_view<views::node>(of::nodes, n); node && is_off(*node))
-        o.off_nodes.insert(n->meta.name);
-    }
-    o.gone_nodes = missing->look(named, there, m.steady);
-    if (!o.off_nodes.empty())
-      add_attached(c, o);
-    return pod_gc::plan(o);
+  out.plan = [books](const cache& c, const std::string&, const moment& m) {
+    return books->plan(c, m);
   };
   return out;
 }

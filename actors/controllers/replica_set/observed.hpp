@@ -8,6 +8,15 @@ namespace troupe::replica_set {
 
 enum class flavour : std::uint8_t { replica_set, replication_controller };
 
+/// Sums over active pods that the set controls and selects.
+struct sums {
+  std::int64_t replicas = 0;
+  std::int64_t fully_labeled = 0;
+  std::int64_t ready = 0;
+  std::int64_t available = 0;
+  std::optional<instant> next_available{}; // by the passing of time alone
+};
+
 struct observed {
   instant now{};
   std::uint64_t seed = 0; // of the names of new pods
@@ -18,6 +27,7 @@ struct observed {
   std::optional<failure> trouble{}; // why the last creation or deletion failed
   /// Active pods by node, of all sets with its owner; empty: its own alone are counted.
   std::map<std::string, std::int64_t> on_nodes{};
+  sums rest{}; // of those that are not among `pods`: the plan has nothing to do to them
 };
 
 } // namespace troupe::replica_set

@@ -112,8 +112,14 @@ void give_up(const observed& o, const pods& mine, std::int64_t count, actions& o
 }
 
 views::replica_set::counts counts_of(const observed& o, const pods& mine) {
-  views::replica_set::counts out{.observed_generation = o.set.meta.generation,
+  views::replica_set::counts out{.replicas = o.rest.replicas,
+                                 .fully_labeled = o.rest.fully_labeled,
+                                 .ready = o.rest.ready,
+                                 .available = o.rest.available,
+                                 .observed_generation = o.set.meta.generation,
                                  .conditions = o.set.status.conditions};
+  if (mine.empty())
+    return out;
   auto labels = json::parse(o.set.pod_template, nullptr, false)
                   .value("/metadata/labels"_json_pointer, json::object())
                   .get<api::string_map>();
@@ -178,7 +184,7 @@ duration pause_of(const observed& o) {
 
 /// The next pod becomes available by the mere passing of time.
 void wait_for_available(const observed& o, const pods& mine, actions& out) {
-  std::optional<instant> next;
+  auto next = o.rest.next_available;
   for (const auto* p : mine)
     if (auto since = p->ready_since(); since && !p->available(o.set.min_ready_seconds, o.now)) {
       auto at = *since + std::chrono::seconds{o.set.min_ready_seconds};
@@ -208,7 +214,8 @@ int phase_rank(const views::pod& p) {
 
 } // namespace
 
-pods by_worth(const pods& all, instant now, std::map<std::string, std::int64_t> on_nodes) {
+pods by_worth(const pods& all, instant now, std::map<std::string, std::int64_t> on_nodes,
+              bool one_by_one) {
   if (on_nodes.empty())
     for (const auto* p : all)
       ++on_nodes[p->node];
@@ -230,6 +237,11 @@ pods by_worth(const pods& all, instant now, std::map<std::string, std::int64_t> 
   for (const auto* p : all)
     ranked.emplace_back(key(*p), p);
   std::sort(ranked.begin(), ranked.end());
+  if (one_by_one) {
+    for (auto& [rank, p] : ranked)
+      std::get<4>(rank) = -on_nodes[p->node]--;
+    std::sort(ranked.begin(), ranked.end());
+  }
   pods out;
   for (const auto& [rank, p] : ranked)
     out.push_back(p);

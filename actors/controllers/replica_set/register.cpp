@@ -1,5 +1,7 @@
 #include "actors/controllers/registrations.hpp"
+#include "actors/controllers/replica_set/ledger.hpp"
 #include "actors/controllers/replica_set/plan.hpp"
+#include "actors/controllers/shell/ledgers.hpp"
 
 #include <algorithm>
 
@@ -7,20 +9,6 @@ namespace troupe::control {
 namespace {
 
 std::string selector_text(const api::label_selector& s) { return api::to_string(s); }
-
-/// Which sets a pod concerns: its controller, or, without one, all that might adopt it.
-void sets_of(const cache& c, const resource& sets, const std::string& kind, const api::object& pod,
-             keys& out) {
-  if (const auto* owner = pod.meta.controller()) {
-    if (owner->kind == kind)
-      out.insert(key_of(pod.meta.ns, owner->name));
-    return;
-  }
-  for (const auto& o : c.in(sets, pod.meta.ns))
-    if (auto set = c.shared_view<views::replica_set>(sets, o);
-        set && set->selector.matches(pod.meta.labels))
-      out.insert(key_of(o->meta));
-}
 
 /// Active pods by node of all sets that have the owner of `set`: the old and the new of a
 /// Deployment share their nodes.
@@ -43,37 +31,49 @@ registration controller(const resource& sets, replica_set::flavour as, std::stri
   out.name = name;
   out.component = name + (name.ends_with("controller") ? "" : "-controller");
   out.reads = {sets, of::pods};
+  auto sums = std::make_shared<ledgers<replica_set::ledger>>();
   out.concerns = [=](const cache& c, const resource& of, const api::object_ptr& now,
                      const api::object_ptr& before, keys& due) {
-    for (const auto& o : {now, before})
-      if (o && of == sets)
+    for (const auto& o : {now, before}) {
+      if (!o)
+        continue;
+      const auto* owner = o->meta.controller();
+      if (of == sets)
         due.insert(key_of(o->meta));
-      else if (o)
-        sets_of(c, sets, kind, *o, due);
+      else if (owner == nullptr) // all that might adopt it
+        c.add_selecting(sets, cache::selector_of<views::replica_set>, o->meta, due);
+      else if (owner->kind == kind)
+        sums->note(*due.insert(key_of(o->meta.ns, owner->name)).first, of, o->meta.name);
+    }
   };
   out.plan = [=](const cache& c, const std::string& key, const moment& m) -> actions {
-    auto [ns, object_name] = parts_of(key);
-    auto set = c.view<views::replica_set>(sets, c.get(sets, ns, object_name));
-    if (!set)
+    auto place = parts_of(key);
+    const auto& ns = place.first;
+    auto set = c.view<views::replica_set>(sets, c.get(sets, ns, place.second));
+    if (!set) {
+      sums->forget(key);
       return {};
-    auto pods = c.owned_views<views::pod>(of::pods, ns, set->meta.uid);
-    for (const auto& o : c.orphans(of::pods, ns))
-      if (set->selector.matches(o->meta.labels))
-        if (auto pod = c.shared_view<views::pod>(of::pods, o))
-          pods.push_back(std::move(pod));
-    auto active = std::ranges::count_if(pods, &views::pod::active);
-    auto on_nodes = active > set->replicas ? related_on_nodes(c, sets, *set)
-                                           : std::map<std::string, std::int64_t>{};
+    }
+    auto& own = sums->of(
+      key, *set, [&](const auto& add) { add(of::pods, c.owned(of::pods, ns, set->meta.uid)); },
+      [&](replica_set::ledger& to, const resource& of, const std::string& pod) {
+        to.put(pod, c.shared_view<views::pod>(of, c.get(of, ns, pod)));
+      });
+    std::vector<std::shared_ptr<const views::pod>> pods;
+    for (const auto& o : c.orphans(of::pods, ns, set->selector))
+      if (auto pod = c.shared_view<views::pod>(of::pods, o))
+        pods.push_back(std::move(pod));
     auto trouble = m.trouble;
     if (trouble && trouble->reason == reason::already_exists)
       trouble.reset(); // a name was drawn twice: the next is another
-    return replica_set::plan({.now = m.now,
-                              .seed = m.seed,
-                              .as = as,
-                              .set = std::move(*set),
-                              .pods = std::move(pods),
-                              .trouble = std::move(trouble),
-                              .on_nodes = std::move(on_nodes)});
+    replica_set::observed o{.now = m.now,
+                            .seed = m.seed,
+                            .as = as,
+                            .set = std::move(*set),
+                            .pods = std::move(pods),
+                            .trouble = std::move(trouble)};
+    own.show(o, [&] { return related_on_nodes(c, sets, o.set); });
+    return replica_set::plan(o);
   };
   out.counts = [=](const cache& c,
                    const std::string& key) -> std::optional<registration::count_again> {

@@ -1,24 +1,12 @@
 #include "actors/controllers/shell/cache.hpp"
 
-#include "actors/controllers/shell/set_aside.hpp"
-#include "config/api/peek.hpp"
-
 #include <algorithm>
 
 namespace troupe::control {
-namespace {
-
-bool same_controller(const api::object& a, const api::object& b) {
-  const auto* first = a.meta.controller();
-  const auto* second = b.meta.controller();
-  return first != nullptr && second != nullptr ? first->uid == second->uid : first == second;
-}
-
-} // namespace
 
 cache::cache(std::vector<resource> reads) {
-  for (auto& r : reads)
-    kinds_.try_emplace(std::move(r));
+  for (const auto& r : reads)
+    add(r);
 }
 
 std::pair<std::string, std::string> parts_of(const std::string& key) {
@@ -26,89 +14,11 @@ std::pair<std::string, std::string> parts_of(const std::string& key) {
   return {key.substr(0, slash), key.substr(slash + 1)};
 }
 
-void cache::file(groups& by, const std::string& under, std::string_view key, const entry* e) {
-  if (e != nullptr) {
-    by[under].emplace(key, e);
-    return;
+void cache::add(const resource& of) {
+  if (auto [at, fresh] = kinds_.try_emplace(of); fresh) {
+    at->second.objects.index(of == of::pods);
+    ++untold_;
   }
-  auto at = by.find(under);
-  if (at == by.end())
-    return;
-  at->second.erase(key);
-  if (at->second.empty())
-    by.erase(at);
-}
-
-void cache::index(kind& k, std::string_view key, const api::object& o, const entry* e) {
-  const auto* owner = o.meta.controller();
-  if (owner == nullptr)
-    file(k.orphans, o.meta.ns, key, e);
-  else
-    file(k.owned, key_of(o.meta.ns, owner->uid), key, e);
-}
-
-void cache::bind(const kind& k, std::string_view key, const api::object& o, const entry* e) {
-  if (!k.bound)
-    return;
-  if (auto node = api::peek_text(*o.body, {"spec", "nodeName"}); !node.empty())
-    file(*k.bound, node, key, e);
-}
-
-void cache::put(const resource& of, const api::object_ptr& o, const change& tell) {
-  auto k = kinds_.find(of);
-  if (k == kinds_.end())
-    return;
-  auto& [key, e] = *k->second.objects.try_emplace(key_of(o->meta)).first;
-  if (e.object && e.object->meta.version >= o->meta.version && e.object->meta.uid == o->meta.uid)
-    return; // told again
-  auto before = std::exchange(e.object, o);
-  e.view = nullptr;
-  if (auto read = std::exchange(e.read_by, nullptr); e.threw)
-    memo_of(of, e, read); // whether it is still unreadable is known at once
-  auto moves = before && !same_controller(*before, *o);
-  if (moves)
-    index(k->second, key, *before, nullptr);
-  if (moves || !before)
-    index(k->second, key, *o, &e);
-  if (before)
-    bind(k->second, key, *before, nullptr);
-  bind(k->second, key, *o, &e);
-  tell(of, o, before);
-}
-
-void cache::gone(const resource& of, const std::string& ns, const std::string& name,
-                 const change& tell) {
-  auto k = kinds_.find(of);
-  if (k == kinds_.end())
-    return;
-  auto at = k->second.objects.find(key_of(ns, name));
-  if (at == k->second.objects.end())
-    return;
-  auto before = at->second.object;
-  index(k->second, at->first, *before, nullptr);
-  bind(k->second, at->first, *before, nullptr);
-  k->second.objects.erase(at);
-  tell(of, nullptr, before);
-}
-
-void cache::whole(const resource& of, const std::vector<api::object_ptr>& all, const change& tell) {
-  auto k = kinds_.find(of);
-  if (k == kinds_.end())
-    return;
-  std::set<std::string> there;
-  for (const auto& o : all)
-    there.insert(key_of(o->meta));
-  std::vector<std::string> missing;
-  for (const auto& [key, e] : k->second.objects)
-    if (!there.contains(key))
-      missing.push_back(key);
-  for (const auto& key : missing) {
-    auto [ns, name] = parts_of(key);
-    gone(of, ns, name, tell);
-  }
-  k->second.told = true;
-  for (const auto& o : all)
-    put(of, o, tell);
 }
 
 void cache::drop(const resource& of, const change& tell) {
@@ -116,108 +26,134 @@ void cache::drop(const resource& of, const change& tell) {
   kinds_.erase(of);
 }
 
-bool cache::complete() const {
-  return std::all_of(kinds_.begin(), kinds_.end(), [](const auto& k) { return k.second.told; });
+void cache::note_told(kind& k) { untold_ -= std::exchange(k.told, true) ? 0 : 1; }
+
+void cache::changed(const resource& of, kind& k, const api::object_ptr& now,
+                    const api::object_ptr& before, const change& tell) {
+  at_hand_ = now.get();
+  const auto& meta = (now ? now : before)->meta;
+  if (!k.unreadable.empty())
+    if (auto was = k.unreadable.extract(key_of(meta)); was && now)
+      view_by(of, now, was.mapped()); // whether it is still unreadable is known at once
+  if (k.selector != nullptr && now)
+    file_selector(of, k, now);
+  else if (k.selector != nullptr)
+    k.selectors.erase(key_of(meta));
+  tell(of, now, before);
+  at_hand_ = nullptr;
 }
 
-api::object_ptr cache::get(const resource& of, const std::string& ns,
-                           const std::string& name) const {
-  auto k = kinds_.find(of);
-  if (k == kinds_.end())
-    return nullptr;
-  auto at = k->second.objects.find(key_of(ns, name));
-  return at == k->second.objects.end() ? nullptr : at->second.object;
-}
-
-std::vector<api::object_ptr> cache::all(const resource& of) const {
-  std::vector<api::object_ptr> out;
-  if (auto k = kinds_.find(of); k != kinds_.end())
-    for (const auto& [key, e] : k->second.objects)
-      out.push_back(e.object);
-  return out;
-}
-
-std::vector<api::object_ptr> cache::in(const resource& of, const std::string& ns) const {
-  std::vector<api::object_ptr> out;
-  auto k = kinds_.find(of);
-  if (k == kinds_.end())
-    return out;
-  auto prefix = ns + '/';
-  for (auto at = k->second.objects.lower_bound(prefix);
-       at != k->second.objects.end() && at->first.starts_with(prefix); ++at)
-    out.push_back(at->second.object);
-  return out;
-}
-
-std::vector<api::object_ptr> cache::pods_on(const std::string& node) const {
-  auto k = kinds_.find(of::pods);
-  if (k == kinds_.end())
-    return {};
-  auto& bound = k->second.bound;
-  if (!bound) {
-    bound.emplace();
-    for (const auto& [key, e] : k->second.objects)
-      bind(k->second, key, *e.object, &e);
+bool cache::adopt(const resource& of, const client::snapshot_step& step, bool whole,
+                  const change& tell) {
+  auto found = kinds_.find(of);
+  if (found == kinds_.end())
+    return true;
+  auto& k = found->second;
+  if (!whole && (k.by_hand || !k.told))
+    return false;
+  k.by_hand = false;
+  auto old = std::exchange(k.objects, step.after);
+  if (std::exchange(k.serial, step.serial) + 1 == step.serial && !whole) {
+    for (const auto& [now, before] : step.changes)
+      changed(of, k, now, before, tell);
+    return true;
   }
-  auto at = bound->find(node);
-  return at == bound->end() ? std::vector<api::object_ptr>{} : objects_of(at->second);
+  // The first snapshot, one after a new list, or one after a message that never came.
+  for (const auto& before : old.all())
+    if (!step.after.get(before->meta.ns, before->meta.name))
+      changed(of, k, nullptr, before, tell);
+  note_told(k);
+  for (const auto& now : step.after.all())
+    if (auto before = old.get(now->meta.ns, now->meta.name);
+        !before || before->meta.version != now->meta.version || before->meta.uid != now->meta.uid)
+      changed(of, k, now, before, tell);
+  return true;
 }
 
-const cache::group& cache::members(const resource& of, groups kind::*by,
-                                   const std::string& which) const {
-  static const group none;
+void cache::put(const resource& of, const api::object_ptr& o, const change& tell) {
   auto k = kinds_.find(of);
   if (k == kinds_.end())
-    return none;
-  const auto& all = k->second.*by;
-  auto at = all.find(which);
-  return at == all.end() ? none : at->second;
+    return;
+  k->second.by_hand = true;
+  auto before = k->second.objects.get(o->meta.ns, o->meta.name);
+  if (before && before->meta.version >= o->meta.version && before->meta.uid == o->meta.uid)
+    return; // told again
+  auto now = client::with_views(o);
+  k->second.objects.put(now);
+  changed(of, k->second, now, before, tell);
 }
 
-std::vector<api::object_ptr> cache::objects_of(const group& some) {
-  std::vector<api::object_ptr> out;
-  out.reserve(some.size());
-  for (const auto& [key, e] : some)
-    out.push_back(e->object);
-  return out;
+void cache::gone(const resource& of, const std::string& ns, const std::string& name,
+                 const change& tell) {
+  auto k = kinds_.find(of);
+  if (k == kinds_.end())
+    return;
+  k->second.by_hand = true;
+  if (auto before = k->second.objects.erase(ns, name))
+    changed(of, k->second, nullptr, before, tell);
 }
 
-std::vector<api::object_ptr> cache::owned(const resource& of, const std::string& ns,
-                                          const std::string& uid) const {
-  return objects_of(members(of, &kind::owned, key_of(ns, uid)));
+void cache::whole(const resource& of, const std::vector<api::object_ptr>& all, const change& tell) {
+  auto k = kinds_.find(of);
+  if (k == kinds_.end())
+    return;
+  k->second.by_hand = true;
+  std::set<std::string> there;
+  for (const auto& o : all)
+    there.insert(key_of(o->meta));
+  for (const auto& o : k->second.objects.all())
+    if (!there.contains(key_of(o->meta)))
+      gone(of, o->meta.ns, o->meta.name, tell);
+  note_told(k->second);
+  for (const auto& o : all)
+    put(of, o, tell);
 }
 
-std::vector<api::object_ptr> cache::orphans(const resource& of, const std::string& ns) const {
-  return objects_of(members(of, &kind::orphans, ns));
+const client::snapshot& cache::held(const resource& of) const {
+  static const auto none = [] {
+    client::snapshot empty;
+    empty.index(true);
+    return empty;
+  }();
+  auto k = kinds_.find(of);
+  return k == kinds_.end() ? none : k->second.objects;
 }
 
-const cache::memo_ptr& cache::memo_of(const resource& of, const entry& e, reader read) const {
-  if (std::exchange(e.read_by, read) == read)
-    return e.view;
-  e.view = nullptr;
-  auto why = thrown_by([&] { e.view = read(*e.object); });
-  e.threw = why.has_value();
-  if (why)
-    faults_.push_back({of, e.object, std::move(*why)});
-  return e.view;
+void cache::file_selector(const resource& of, const kind& k, const api::object_ptr& o) const {
+  auto key = key_of(o->meta);
+  auto selector = k.selector(*this, of, o);
+  const auto* filed = k.selectors.find(key);
+  if (!selector)
+    k.selectors.erase(key);
+  else if (filed == nullptr || *filed != *selector)
+    k.selectors.put(key, o->meta.ns, std::move(*selector));
 }
 
-cache::memo_ptr cache::memo_of(const resource& of, const api::object_ptr& o, reader read) const {
+void cache::add_selecting(const resource& of, selector_reader read, const api::metadata& who,
+                          std::set<std::string>& keys) const {
+  auto found = kinds_.find(of);
+  if (found == kinds_.end())
+    return;
+  const auto& k = found->second;
+  if (std::exchange(k.selector, read) == nullptr)
+    for (const auto& o : k.objects.all())
+      file_selector(of, k, o);
+  k.selectors.matching(who.ns, who.labels, [&](const std::string& key) { keys.insert(key); });
+}
+
+std::shared_ptr<const void> cache::view_by(const resource& of, const api::object_ptr& o,
+                                           client::view_reader read) const {
   if (!o)
     return nullptr;
-  if (const auto* known = entry_of(of, *o))
-    return memo_of(of, *known, read);
-  memo_ptr out; // of an earlier version, whose fault is of no interest any more
-  thrown_by([&] { out = read(*o); });
-  return out;
-}
-
-const cache::entry* cache::entry_of(const resource& of, const api::object& o) const {
+  auto made = client::view_of(o, read);
+  if (!made.thrown)
+    return std::move(made.view);
+  // The fault of an earlier version is of no interest any more.
   auto k = kinds_.find(of);
-  if (k == kinds_.end())
-    return nullptr;
-  auto at = k->second.objects.find(key_of(o.meta));
-  return at == k->second.objects.end() || at->second.object.get() != &o ? nullptr : &at->second;
+  if (k != kinds_.end() && (o.get() == at_hand_ || get(of, o->meta.ns, o->meta.name) == o)
+      && k->second.unreadable.try_emplace(key_of(o->meta), read).second)
+    faults_.push_back({of, o, std::move(*made.thrown)});
+  return nullptr;
 }
 
 } // namespace troupe::control

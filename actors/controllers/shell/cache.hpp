@@ -1,8 +1,11 @@
-// What one controller knows of the cluster: the objects of the kinds it reads, as its informers
-// told it, with the indexes that plans ask for. Views of objects are parsed once per version.
+// What one controller knows of the cluster: for each kind that it reads, the snapshot that its
+// informer sent last. Objects, indexes and views are shared by all controllers of the process.
 #pragma once
 
+#include "actors/client/kept_views.hpp"
+#include "actors/client/snapshot.hpp"
 #include "actors/controllers/action.hpp"
+#include "config/api/selector_index.hpp"
 
 #include <functional>
 #include <memory>
@@ -15,51 +18,84 @@ namespace troupe::control {
 class cache {
 public:
   explicit cache(std::vector<resource> reads);
-  cache(cache&&) = default; // no copies: its indexes point into it
-  cache& operator=(cache&&) = default;
 
   /// What became of one object. Null `now`: it is gone; null `before`: it is new.
   using change = std::function<void(const resource& of, const api::object_ptr& now,
                                     const api::object_ptr& before)>;
 
+  /// Takes over an informer's snapshot, then tells what differs from the one before. False: it did
+  /// nothing, since this kind was changed by hand and the news is not `whole`.
+  bool adopt(const resource& of, const client::snapshot_step& step, bool whole, const change& tell);
+
+  // Changes by hand, for news without a snapshot: replay, aggregated APIs, the debugger, tests.
   /// All objects of a kind; those that are missing are gone.
   void whole(const resource& of, const std::vector<api::object_ptr>& all, const change& tell);
   void put(const resource& of, const api::object_ptr& o, const change& tell);
   void gone(const resource& of, const std::string& ns, const std::string& name, const change& tell);
 
   /// Another kind, of which nothing is told yet; or one less, whose objects are gone.
-  void add(const resource& of) { kinds_.try_emplace(of); }
+  void add(const resource& of);
   void drop(const resource& of, const change& tell);
 
   /// Every kind was told of at least once.
-  bool complete() const;
+  bool complete() const { return untold_ == 0; }
   bool reads(const resource& of) const { return kinds_.contains(of); }
 
   /// Null when there is none.
-  api::object_ptr get(const resource& of, const std::string& ns, const std::string& name) const;
-  std::vector<api::object_ptr> all(const resource& of) const;
-  std::vector<api::object_ptr> in(const resource& of, const std::string& ns) const;
+  api::object_ptr get(const resource& of, const std::string& ns, const std::string& name) const {
+    return held(of).get(ns, name);
+  }
+  std::vector<api::object_ptr> all(const resource& of) const { return held(of).all(); }
+  std::vector<api::object_ptr> in(const resource& of, const std::string& ns) const {
+    return held(of).in(ns);
+  }
   /// Controlled by this owner. A reference from another namespace counts for nothing.
   std::vector<api::object_ptr> owned(const resource& of, const std::string& ns,
-                                     const std::string& uid) const;
-  /// Controlled by nobody: who might be adopted.
-  std::vector<api::object_ptr> orphans(const resource& of, const std::string& ns) const;
+                                     const std::string& uid) const {
+    return uid.empty() ? std::vector<api::object_ptr>{} : held(of).owned(ns, uid);
+  }
+  /// Controlled by nobody, and selected: who might be adopted.
+  std::vector<api::object_ptr> orphans(const resource& of, const std::string& ns,
+                                       const api::label_selector& by = {}) const {
+    return held(of).selected(ns, by, true);
+  }
+  std::vector<api::object_ptr> selected(const resource& of, const std::string& ns,
+                                        const api::label_selector& by) const {
+    return held(of).selected(ns, by, false);
+  }
   /// Bound to this node, which is not empty.
-  std::vector<api::object_ptr> pods_on(const std::string& node) const;
+  std::vector<api::object_ptr> pods_on(const std::string& node) const {
+    return held(of::pods).on_node(node);
+  }
+
+  /// An object's selector; nothing: it selects nothing, or is unreadable.
+  using selector_reader = std::optional<api::label_selector> (*)(const cache&, const resource&,
+                                                                 const api::object_ptr&);
+  /// Adds the keys of the objects of `of` whose selector matches `who`, in its namespace. A cache
+  /// must be asked with one and the same reader for each kind.
+  void add_selecting(const resource& of, selector_reader read, const api::metadata& who,
+                     std::set<std::string>& keys) const;
+  /// The reader for kinds whose view has a member `selector`.
+  template <class View>
+  static std::optional<api::label_selector> selector_of(const cache& c, const resource& of,
+                                                        const api::object_ptr& o) {
+    auto seen = c.shared_view<View>(of, o);
+    return seen ? std::optional{seen->selector} : std::nullopt;
+  }
 
   /// The view of one object; null: there is none, or it is unreadable.
   template <class View>
   std::shared_ptr<const View> shared_view(const resource& of, const api::object_ptr& o) const {
-    return std::static_pointer_cast<const View>(memo_of(of, o, read_as<View>));
+    return std::static_pointer_cast<const View>(view_by(of, o, client::read_as<View>));
   }
   /// The readable views of all that this owner controls.
   template <class View>
   std::vector<std::shared_ptr<const View>> owned_views(const resource& of, const std::string& ns,
                                                        const std::string& uid) const {
     std::vector<std::shared_ptr<const View>> out;
-    for (const auto& [key, e] : members(of, &kind::owned, ns + '/' + uid))
-      if (const auto& v = memo_of(of, *e, read_as<View>))
-        out.push_back(std::static_pointer_cast<const View>(v));
+    for (const auto& o : owned(of, ns, uid))
+      if (auto v = shared_view<View>(of, o))
+        out.push_back(std::move(v));
     return out;
   }
   /// A copy of it.
@@ -88,45 +124,27 @@ public:
   std::vector<fault> take_faults() { return std::exchange(faults_, {}); }
 
 private:
-  using memo_ptr = std::shared_ptr<const void>;
-  /// Makes a view of one type. A memo is handed only to a caller that names the reader that made
-  /// it, so it is never taken for another type.
-  using reader = memo_ptr (*)(const api::object&);
-  struct entry {
-    api::object_ptr object;
-    mutable memo_ptr view{};
-    mutable reader read_by = nullptr; // null: not read yet
-    mutable bool threw = false;
-  };
-  using group = std::map<std::string_view, const entry*>; // some of a kind's objects
-  using groups = std::map<std::string, group>;
   struct kind {
     bool told = false;
-    std::map<std::string, entry> objects; // "namespace/name"
-    groups owned;                         // by "namespace/controller's uid"
-    groups orphans;                       // by namespace
-    mutable std::optional<groups> bound;  // pods by node, from the first question on
+    bool by_hand = false; // `objects` is not the informer's
+    std::uint64_t serial = 0;
+    client::snapshot objects;
+    mutable std::map<std::string, client::view_reader> unreadable; // by key
+    mutable selector_reader selector = nullptr;                    // null: nobody has asked
+    mutable api::selector_index<std::string> selectors;
   };
 
-  template <class View> static memo_ptr read_as(const api::object& o) {
-    auto parsed = View::from(o);
-    if (!parsed)
-      return nullptr;
-    return std::make_shared<const View>(std::move(*parsed));
-  }
-  const memo_ptr& memo_of(const resource& of, const entry& e, reader read) const;
-  memo_ptr memo_of(const resource& of, const api::object_ptr& o, reader read) const;
-  /// Null: `o` is not the version that is held.
-  const entry* entry_of(const resource& of, const api::object& o) const;
-  /// Enters `e` into the group of `o`; null: takes `key` out of it.
-  static void index(kind& k, std::string_view key, const api::object& o, const entry* e);
-  /// Likewise by node.
-  static void bind(const kind& k, std::string_view key, const api::object& o, const entry* e);
-  static void file(groups& by, const std::string& under, std::string_view key, const entry* e);
-  const group& members(const resource& of, groups kind::*by, const std::string& which) const;
-  static std::vector<api::object_ptr> objects_of(const group& some);
+  const client::snapshot& held(const resource& of) const;
+  std::shared_ptr<const void> view_by(const resource& of, const api::object_ptr& o,
+                                      client::view_reader read) const;
+  void note_told(kind& k);
+  void changed(const resource& of, kind& k, const api::object_ptr& now,
+               const api::object_ptr& before, const change& tell);
+  void file_selector(const resource& of, const kind& k, const api::object_ptr& o) const;
 
   std::map<resource, kind> kinds_;
+  std::size_t untold_ = 0;
+  const api::object* at_hand_ = nullptr; // being told of; the snapshot may have a later version
   mutable std::vector<fault> faults_;
 };
 

@@ -9,16 +9,17 @@
 namespace troupe::control::reconciling {
 namespace {
 
-constexpr duration look_at_least = 1s;   // for parked keys whose patience may have ended
+constexpr duration look_at_least = 1s;   // for parked keys, questions and new kinds
 constexpr duration turn = 10ms; // of planning; then the other actors of this thread have theirs
-constexpr duration long_plan = 2ms; // after one, its key lets news gather
-constexpr duration longest_gathering = 250ms;
 constexpr duration aside_for = 5min;      // unless something changes: memory may have been short
 
 void arm(pointer self) {
   auto& s = self->state;
   auto now = steady(self);
-  auto at = now + look_at_least;
+  const auto& what = s.with.what;
+  auto at = std::max(s.subscribed + client::inform_every, now + 1ms);
+  if (s.queue.parked() > 0 || !s.aside.empty() || what.questions || what.reads_too)
+    at = std::min(at, now + look_at_least);
   if (s.with.what.tick)
     at = std::min(at, now + std::max<duration>(s.with.what.every, 1ms));
   // What waits for room goes on when a performance ends.
@@ -82,21 +83,17 @@ void ask_questions(pointer self) {
 
 // -- planning -------------------------------------------------------------------
 
-/// An owner of thousands of pods would be planned for each change of each. After a long plan a key
-/// waits three times as long, so it takes at most a quarter of the time.
-void note_effort(pointer self, const std::string& key, instant began) {
-  auto now = steady(self);
-  if (auto took = now - began; took > long_plan)
-    self->state.gathers[key] = now + std::min(3 * took, std::max(took, longest_gathering));
-}
-
 /// True: the key has to wait, and will be due again.
 bool gathers_news(reconciler_state& s, const std::string& key, instant now) {
-  std::erase_if(s.gathers, [&](const auto& one) { return one.second <= now; });
   auto found = s.gathers.find(key);
-  if (found != s.gathers.end())
-    s.queue.add_at(key, found->second);
-  return found != s.gathers.end();
+  if (found == s.gathers.end())
+    return false;
+  if (found->second <= now) {
+    s.gathers.erase(found);
+    return false;
+  }
+  s.queue.postpone(key, found->second);
+  return true;
 }
 
 /// What made a key due leads to its plan's writes; where that only waits, to those of the next.
@@ -158,6 +155,25 @@ void learn_of_quotas(pointer self, const client::informed::news& news) {
   arm(self);
 }
 
+void apply_events(cache& known, const resource& of, const client::informed::news& news,
+                  const cache::change& tell) {
+  std::vector<api::object_ptr> all;
+  for (const auto& e : news.events)
+    if (news.whole)
+      all.push_back(e.of);
+    else if (e.what == api::event::kind::deleted)
+      known.gone(of, e.of->meta.ns, e.of->meta.name, tell);
+    else
+      known.put(of, e.of, tell);
+  if (news.whole)
+    known.whole(of, all, tell);
+}
+
+void plan_later(pointer self) {
+  if (!std::exchange(self->state.rests, true))
+    self->tell(reconciler_actor{self}, plan_on{});
+}
+
 void learn(pointer self, const client::informed::news& news) {
   auto& s = self->state;
   if (news.group == resource_quotas.group && news.resource == resource_quotas.plural)
@@ -168,35 +184,30 @@ void learn(pointer self, const client::informed::news& news) {
   if (of == s.with.what.reads.end())
     return;
   keys concerned;
-  auto tell = [&](const resource& r, const api::object_ptr& now, const api::object_ptr& before) {
-    show_change(s, r, now, before, concerned);
+  const cache::change tell = [&](const resource& r, const api::object_ptr& now,
+                                 const api::object_ptr& before) {
+    if (!news.whole)
+      return show_change(s, r, now, before, concerned);
+    keys its;
+    show_change(s, r, now, before, its);
+    for (const auto& key : its) // a list does not lead to who wrote it
+      note_cause(s.causes[key], now ? now->cause : cause_id{});
+    concerned.merge(its);
   };
-  if (news.whole) {
-    std::vector<api::object_ptr> all;
-    for (const auto& e : news.events)
-      all.push_back(e.of);
-    s.known.whole(*of, all, [&](const resource& r, const auto& now, const auto& before) {
-      keys its;
-      show_change(s, r, now, before, its);
-      for (const auto& key : its) // a list does not lead to who wrote it
-        note_cause(s.causes[key], now ? now->cause : cause_id{});
-      concerned.merge(its);
-    });
-  } else {
-    for (const auto& e : news.events)
-      if (e.what == api::event::kind::deleted)
-        s.known.gone(*of, e.of->meta.ns, e.of->meta.name, tell);
-      else
-        s.known.put(*of, e.of, tell);
-  }
+  if (!news.step || s.with.what.one_by_one || !s.known.adopt(*of, *news.step, news.whole, tell))
+    apply_events(s.known, *of, news, tell);
   s.told[*of] = news.upto;
-  s.awaited.seen(*of, news.upto);
+  for (const auto& key : s.awaited.seen(*of, news.upto))
+    s.queue.unpark(key);
   for (const auto& key : concerned) {
     s.queue.add(key);
     note_cause(s.causes[key]);
   }
-  s.queue.unpark();
-  pump(self);
+  // All news that wait are taken in before anything is planned: a slow plan makes larger batches.
+  if (s.queue.ready() > 0 && !self->mailbox().empty())
+    plan_later(self);
+  else
+    pump(self);
 }
 
 /// Takes up the kinds that came and lets those go that went.
@@ -222,7 +233,7 @@ void follow_kinds(pointer self) {
       s.known.add(r);
       s.with.what.reads.push_back(r);
       s.with.informers.emplace(r, from);
-      self->tell(from, client::inform{self, {}});
+      self->tell(from, client::inform{self, {}, true});
     }
   guarded(s, "a change of kinds", [&] { s.with.what.reads_changed(s.known, concerned); });
   for (const auto& key : concerned)
@@ -246,7 +257,11 @@ void look(pointer self) {
   if (self->fence())
     for (const auto& e : s.aside.take(now))
       s.out.record(e, s.random);
-  s.queue.unpark();
+  if (now - s.swept >= look_at_least) {
+    s.swept = now;
+    std::erase_if(s.gathers, [&](const auto& one) { return one.second <= now; });
+    s.queue.unpark();
+  }
   pump(self);
 }
 
@@ -287,20 +302,22 @@ void pump(pointer self) {
   // One place more than a namespace may take: it is always left to the others.
   while (s.known.complete() && s.performing <= s.with.at_once && self->fence()) {
     if (steady(self) - now > turn) {
-      if (!std::exchange(s.rests, true))
-        self->tell(reconciler_actor{self}, plan_on{});
+      plan_later(self);
       break;
     }
     auto key = s.queue.next(now);
     if (!key)
       break;
-    if (!s.awaited.settled(*key, now) || gathers_news(s, *key, now)) {
+    if (!s.awaited.settled(*key, now)) {
       s.queue.park(*key);
       continue;
     }
-    auto began = steady(self);
+    if (gathers_news(s, *key, now))
+      continue;
     auto plan = plan_of(self, *key, now);
-    note_effort(self, *key, began);
+    if (auto pause = s.with.what.pause ? s.with.what.pause(s.known, *key, plan) : duration{};
+        pause > 0s)
+      s.gathers[*key] = now + pause;
     name_causes(s, *key, plan, named);
     carry_out(self, *key, std::move(plan));
   }
@@ -312,7 +329,7 @@ void subscribe(pointer self) {
   s.subscribed = steady(self);
   for (const auto& r : s.with.what.reads)
     if (auto from = s.with.informers.find(r); from != s.with.informers.end())
-      self->tell(from->second, client::inform{self, s.told[r]});
+      self->tell(from->second, client::inform{self, s.told[r], true});
   if (auto from = s.with.informers.find(resource_quotas);
       s.refused.any() && from != s.with.informers.end() && !s.known.reads(resource_quotas))
     self->tell(from->second, client::inform{self, s.told[resource_quotas]});

@@ -35,6 +35,7 @@ struct reconciler_state {
   // Times of the steady clock, as all that is measured here: the time of day may jump.
   instant subscribed{};
   instant ticked{};
+  instant swept{};
   std::optional<instant> armed; // when look_again comes
   bool rests = false;           // plan_on is on its way
 };

@@ -45,8 +45,8 @@ std::optional<revision> trusted_from(const cache& known, const registration::cou
     there.insert(o.get());
   }
   auto read_at = listed_version(list);
-  for (const auto& o : known.in(which.of, which.ns))
-    if (o->meta.version <= read_at && !there.contains(o.get()) && selector->matches(o->meta.labels))
+  for (const auto& o : known.selected(which.of, which.ns, *selector))
+    if (o->meta.version <= read_at && !there.contains(o.get()))
       return std::nullopt;
   return newest;
 }

@@ -68,6 +68,11 @@ struct registration {
   /// A finalizer that only this controller takes off, and that must not hold up the deletion of an
   /// object that is set aside, or of its pods.
   std::string finalizer{};
+  /// How long a key lets changes gather after this plan of it, for a controller whose plans or
+  /// writes cost as much as the owner is large.
+  std::function<duration(const cache& c, const std::string& key, const actions& plan)> pause{};
+  /// `concerns` is to see each change in a cache that has no later one: for a recording.
+  bool one_by_one = false;
   /// An actor of its own instead of the generic reconciler, which is then told only what it reads.
   std::function<kernel::spawned(const kernel::place& at)> actor{};
 };

@@ -155,15 +155,15 @@ const event_book::entry& event_book::note(const emit& e, instant now, random_sou
   auto key = e.about.of.plural + '/' + e.about.ns + '/' + e.about.name + '/' + e.about.uid + '/'
              + e.reason + '/' + e.message.substr(0, actions::longest_message);
   auto at = said_.find(key);
+  if (at != said_.end())
+    by_age_.erase({at->second.last, key});
   if (at != said_.end() && now - at->second.last > within_) {
     said_.erase(at);
     at = said_.end();
   }
   if (at == said_.end()) {
     if (said_.size() >= most_)
-      said_.erase(std::min_element(said_.begin(), said_.end(), [](const auto& a, const auto& b) {
-        return a.second.last < b.second.last;
-      }));
+      said_.erase(by_age_.extract(by_age_.begin()).value().second);
     constexpr std::string_view digits = "0123456789abcdef";
     auto name = e.about.name.substr(0, 200) + '.';
     for (auto bits = random(); name.size() < e.about.name.substr(0, 200).size() + 17; bits >>= 4)
@@ -171,6 +171,7 @@ const event_book::entry& event_book::note(const emit& e, instant now, random_sou
     at = said_.emplace(key, entry{.name = std::move(name), .first = now}).first;
   }
   at->second.last = now;
+  by_age_.emplace(now, std::move(key));
   ++at->second.count;
   return at->second;
 }

@@ -4,6 +4,8 @@
 #include "actors/controllers/action.hpp"
 #include "config/base/random.hpp"
 
+#include <set>
+
 namespace troupe::control {
 
 /// The request that performs a write; nothing for an emit or an again. `from` and `fence` are the
@@ -42,6 +44,7 @@ private:
   std::size_t most_;
   duration within_;
   std::map<std::string, entry> said_;
+  std::set<std::pair<instant, std::string>> by_age_; // `last` with the key
 };
 
 /// Creates the Event, or counts it up when it was said before.

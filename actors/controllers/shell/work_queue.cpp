@@ -120,6 +120,17 @@ void work_queue::unpark() {
     add(key);
 }
 
+void work_queue::unpark(const std::string& key) {
+  if (parked_.contains(key))
+    add(key);
+}
+
+void work_queue::postpone(const std::string& key, instant at) {
+  release(key);
+  again_.erase(key);
+  add_at(key, at);
+}
+
 std::optional<instant> work_queue::next_at() const {
   if (!turns_.empty())
     return instant::min();

@@ -43,6 +43,10 @@ public:
   /// It has to wait until somebody calls unpark.
   void park(const std::string& key);
   void unpark();
+  /// Does nothing unless the key is parked.
+  void unpark(const std::string& key);
+  /// It was not planned: again at `at`, or when it is added.
+  void postpone(const std::string& key, instant at);
 
   /// When `next` may have something; nullopt: nothing is planned.
   std::optional<instant> next_at() const;

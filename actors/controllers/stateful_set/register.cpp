@@ -68,6 +68,10 @@ registration stateful_set_controller(const dependencies&) {
                                .ended = *ended,
                                .trouble = m.trouble});
   };
+  out.pause = [](const cache& c, const std::string& key, const actions&) {
+    auto set = workload::view_at<view>(c, workload::stateful_sets, key);
+    return workload::pause_for(set ? c.owned(of::pods, set->meta.ns, set->meta.uid).size() : 0);
+  };
   out.counts = workload::selected_pods<view>(workload::stateful_sets);
   return out;
 }

@@ -28,9 +28,7 @@ shared_views<View> views_of(const control::cache& c, const control::resource& of
 /// The objects without a controller that `owner` selects.
 template <class View, class Owner>
 shared_views<View> orphans_for(const control::cache& c, const kind& what, const Owner& owner) {
-  auto all = c.orphans(what.of, owner.meta.ns);
-  std::erase_if(all, [&](const auto& o) { return !owner.selector.matches(o->meta.labels); });
-  return views_of<View>(c, what.of, all);
+  return views_of<View>(c, what.of, c.orphans(what.of, owner.meta.ns, owner.selector));
 }
 
 /// The objects that `owner` controls or might adopt.
@@ -63,10 +61,15 @@ void add_concerned(const control::cache& c, const kind& owners, const control::r
     if (owner->kind == owners.name)
       due.insert(control::key_of(o->meta.ns, owner->name));
   } else {
-    for (const auto& other : views_of<Owner>(c, owners.of, c.in(owners.of, o->meta.ns)))
-      if (other->selector.matches(o->meta.labels))
-        due.insert(control::key_of(other->meta));
+    c.add_selecting(owners.of, control::cache::selector_of<Owner>, o->meta, due);
   }
+}
+
+/// A registration's `pause`, for a plan that looks at this many pods: about three times as long as
+/// it takes, so that the largest workload uses a quarter of a thread.
+inline duration pause_for(std::size_t pods) {
+  constexpr std::size_t few = 500;
+  return pods <= few ? duration{} : std::min<duration>(250ms, static_cast<int>(pods) * 5us);
 }
 
 /// A registration's `counts`: the pods that the key's object selects.

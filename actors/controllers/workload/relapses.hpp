@@ -14,8 +14,13 @@ public:
   /// A pod that had ended in this place is gone.
   void note(const std::string& place, const api::metadata& pod) {
     auto made = pod.created.value_or(instant{});
-    std::erase_if(places_, [&](const auto& p) { return made - p.second.made > remembered; });
+    if (places_.size() >= 2 * swept_) {
+      std::erase_if(places_, [&](const auto& p) { return made - p.second.made > remembered; });
+      swept_ = places_.size();
+    }
     auto& known = places_[key_of(place, pod)];
+    if (made - known.made > remembered)
+      known = {};
     known = {.made = made, .pause = std::clamp<duration>(2 * known.pause, 1s, 1min)};
   }
 
@@ -40,6 +45,7 @@ private:
   }
 
   std::map<std::string, relapse> places_;
+  std::size_t swept_ = 0; // how many were left when old ones were last dropped
 };
 
 } // namespace troupe::workload

@@ -216,6 +216,7 @@ registration recorded(const subject& make, control::dependencies with, custom_ki
       return s->signed_as(own(given...), true);
     };
   auto out = make(with, s->custom ? s->own_custom : nullptr);
+  out.one_by_one = true;
   note_decisions(out, s);
   if (out.questions)
     note_questions(out, s);

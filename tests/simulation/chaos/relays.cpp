@@ -151,6 +151,7 @@ client::informer_actor spawn_twisted_informer(const kernel::place& at, client::i
     };
     auto pass_on = [=](const informed& m) {
       auto news = std::make_shared<informed::news>(*m.what);
+      news->step = nullptr; // it would undo the edit
       if (twist.edit)
         twist.edit(*news, news->whole && std::exchange(its->first, false));
       self->tell(its->who, informed{std::move(news)});

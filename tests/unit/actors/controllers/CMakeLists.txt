@@ -10,8 +10,8 @@ troupe_test(unit_actors_controllers
 troupe_test(unit_actors_controllers_shell
   PCH
   SOURCES ${PROJECT_SOURCE_DIR}/tests/support/world.cpp world_api.cpp shell_test.cpp table_test.cpp reconciler_test.cpp disruption_shell_test.cpp
-          registrations_test.cpp guard_test.cpp
-  ALONE disruption_shell_test.cpp registrations_test.cpp
+          registrations_test.cpp guard_test.cpp ledgers_test.cpp
+  ALONE disruption_shell_test.cpp registrations_test.cpp ledgers_test.cpp
   USES actors_controllers_shell actors_api_policy actors_kernel_simulated LINKS nlohmann_json::nlohmann_json)
 
 troupe_test(unit_actors_controllers_pipeline

@@ -34,7 +34,8 @@ struct setting {
                  .node = w.get(of::nodes, "", "n1").meta,
                  .broken_for = broken_for,
                  .neighbours =
-                   [&](const std::string& topology) {
+                   [&](const views::pod_term& term) {
+                     const auto& topology = term.topology;
                      std::vector<neighbour> out;
                      for (const auto& p : w.list(of::pods)) {
                        auto node = w.tree(of::pods, "a", p.meta.name)["spec"]["nodeName"];

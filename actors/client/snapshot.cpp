@@ -1,0 +1,166 @@
+#include "actors/client/snapshot.hpp"
+
+#include "config/base/effort.hpp"
+
+#include <algorithm>
+
+namespace troupe::client {
+namespace {
+
+std::string name_in(std::string_view ns, std::string_view name) {
+  std::string out;
+  out.reserve(ns.size() + 1 + name.size());
+  return out.append(ns).append("/").append(name);
+}
+
+std::string_view controller_of(const api::object& o) {
+  const auto* owner = o.meta.controller();
+  return owner != nullptr ? std::string_view{owner->uid} : std::string_view{};
+}
+
+} // namespace
+
+void snapshot::index(bool pods) {
+  if (std::exchange(indexed_, true))
+    return;
+  pods_ = pods;
+  objects_.each({}, [&](const entry& e) {
+    refile(e.name, nullptr, e.object.get());
+    return true;
+  });
+}
+
+std::vector<std::string> snapshot::keys_of(filing in, const api::object* o) const {
+  if (o == nullptr || (in != by_owner && !pods_))
+    return {};
+  if (in == by_owner || in == by_node)
+    return api::index_keys(in == by_owner ? api::index::owner : api::index::node, *o);
+  if ((in == orphans_by_label) != controller_of(*o).empty())
+    return {};
+  return api::index_keys(api::index::label, *o);
+}
+
+void snapshot::refile(const name_ptr& name, const api::object* before, const api::object* now) {
+  if (!indexed_)
+    return;
+  const bool same_head = before != nullptr && now != nullptr
+                         && controller_of(*before) == controller_of(*now)
+                         && before->meta.labels == now->meta.labels;
+  for (auto in : {by_owner, by_node, owned_by_label, orphans_by_label}) {
+    if (same_head && in != by_node)
+      continue;
+    auto& index = indexes_[in];
+    auto left = keys_of(in, before);
+    auto joined = keys_of(in, now);
+    for (const auto& key : left) {
+      if (std::ranges::binary_search(joined, key))
+        continue;
+      auto changed = *index.find(key);
+      changed.members.erase(*name);
+      changed.members.empty() ? index.erase(key) : index.put(std::move(changed));
+    }
+    for (const auto& key : joined) {
+      if (std::ranges::binary_search(left, key))
+        continue;
+      const auto* found = index.find(key);
+      auto changed =
+        found != nullptr ? *found : group{std::make_shared<const std::string>(key), {}};
+      changed.members.put(name);
+      index.put(std::move(changed));
+    }
+  }
+}
+
+api::object_ptr snapshot::put(const api::object_ptr& o) {
+  auto key = name_in(o->meta.ns, o->meta.name);
+  const auto* found = objects_.find(key);
+  auto was = found != nullptr ? *found : entry{std::make_shared<const std::string>(key), nullptr};
+  objects_.put({was.name, o});
+  refile(was.name, was.object.get(), o.get());
+  return std::move(was.object);
+}
+
+api::object_ptr snapshot::erase(std::string_view ns, std::string_view name) {
+  const auto* found = objects_.find(name_in(ns, name));
+  if (found == nullptr)
+    return nullptr;
+  auto was = *found;
+  objects_.erase(*was.name);
+  refile(was.name, was.object.get(), nullptr);
+  return std::move(was.object);
+}
+
+api::object_ptr snapshot::get(std::string_view ns, std::string_view name) const {
+  effort::visited();
+  const auto* found = objects_.find(name_in(ns, name));
+  return found != nullptr ? found->object : nullptr;
+}
+
+snapshot::objects snapshot::starting_with(std::string_view prefix) const {
+  objects out;
+  objects_.each(prefix, [&](const entry& e) {
+    if (!e.name->starts_with(prefix))
+      return false;
+    out.push_back(e.object);
+    return true;
+  });
+  effort::visited(out.size());
+  return out;
+}
+
+snapshot::objects snapshot::in(std::string_view ns) const { return starting_with(name_in(ns, {})); }
+
+void snapshot::add_members(filing in, std::string_view key, objects& to) const {
+  invariant(indexed_, "an index was read that nobody had asked for");
+  const auto* found = indexes_[in].find(key);
+  if (found == nullptr)
+    return;
+  effort::visited(found->members.size());
+  found->members.each({}, [&](const name_ptr& name) {
+    to.push_back(objects_.find(*name)->object);
+    return true;
+  });
+}
+
+snapshot::objects snapshot::owned(std::string_view ns, std::string_view uid) const {
+  objects out;
+  add_members(by_owner, api::owner_key(ns, uid), out);
+  return out;
+}
+
+snapshot::objects snapshot::on_node(std::string_view node) const {
+  objects out;
+  add_members(by_node, node, out);
+  return out;
+}
+
+const std::vector<std::string>&
+snapshot::narrowest(filing in, const std::vector<std::vector<std::string>>& choices) const {
+  return *std::ranges::min_element(choices, {}, [&](const std::vector<std::string>& keys) {
+    std::size_t filed = 0;
+    for (const auto& key : keys)
+      if (const auto* found = indexes_[in].find(key))
+        filed += found->members.size();
+    return filed;
+  });
+}
+
+snapshot::objects snapshot::selected(std::string_view ns, const api::label_selector& by,
+                                     bool orphans) const {
+  objects out;
+  if (by.nothing)
+    return out;
+  if (auto choices = api::required_keys(ns, by); pods_ && !choices.empty()) {
+    for (auto filed : {orphans_by_label, owned_by_label})
+      if (filed == orphans_by_label || !orphans)
+        for (const auto& key : narrowest(filed, choices))
+          add_members(filed, key, out);
+    std::ranges::sort(out, {}, [](const auto& o) -> const std::string& { return o->meta.name; });
+  } else {
+    out = orphans ? owned(ns, {}) : in(ns);
+  }
+  std::erase_if(out, [&](const auto& o) { return !by.matches(o->meta.labels); });
+  return out;
+}
+
+} // namespace troupe::client

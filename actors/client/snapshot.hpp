@@ -1,0 +1,82 @@
+// All objects of one kind at one moment, with their indexes (config/api/indexes.hpp). A copy costs
+// nothing and never changes, so an informer hands one to all its subscribers (docs/adr/0042).
+#pragma once
+
+#include "config/api/indexes.hpp"
+#include "config/base/persistent_set.hpp"
+
+#include <array>
+
+namespace troupe::client {
+
+/// Every list that it answers is in the order of "namespace/name".
+class snapshot {
+public:
+  using objects = std::vector<api::object_ptr>;
+
+  /// Builds the indexes, which the functions marked "indexed" need, and keeps them from now on.
+  /// All kinds are indexed by owner; `pods` also by node and label.
+  void index(bool pods);
+  [[nodiscard]] bool indexed() const { return indexed_; }
+
+  /// Adds or replaces an object. Answers the one that it replaces; null: none.
+  api::object_ptr put(const api::object_ptr& o);
+  /// Answers what it removed; null: nothing.
+  api::object_ptr erase(std::string_view ns, std::string_view name);
+
+  /// Null when there is none.
+  [[nodiscard]] api::object_ptr get(std::string_view ns, std::string_view name) const;
+  [[nodiscard]] objects all() const { return starting_with({}); }
+  [[nodiscard]] objects in(std::string_view ns) const;
+  /// Indexed. Controlled by this owner; with an empty `uid`, by nobody.
+  [[nodiscard]] objects owned(std::string_view ns, std::string_view uid) const;
+  /// Indexed, pods only.
+  [[nodiscard]] objects on_node(std::string_view node) const;
+  /// Indexed. Those of `ns` that the selector matches; `orphans`: only those without a controller.
+  [[nodiscard]] objects selected(std::string_view ns, const api::label_selector& by,
+                                 bool orphans) const;
+
+private:
+  using name_ptr = std::shared_ptr<const std::string>;
+  struct by_name {
+    std::string_view operator()(const name_ptr& name) const { return *name; }
+    template <class T> std::string_view operator()(const T& named) const { return *named.name; }
+  };
+  struct entry {
+    name_ptr name; // "namespace/name"
+    api::object_ptr object;
+  };
+  /// Groups hold names, so a new version that stays in its groups does not touch them.
+  struct group {
+    name_ptr name; // its key in the index
+    persistent_set<name_ptr, by_name> members;
+  };
+  using groups = persistent_set<group, by_name>;
+  enum filing : std::uint8_t { by_owner, by_node, owned_by_label, orphans_by_label, filings };
+
+  [[nodiscard]] std::vector<std::string> keys_of(filing in, const api::object* o) const;
+  void refile(const name_ptr& name, const api::object* before, const api::object* now);
+  [[nodiscard]] objects starting_with(std::string_view prefix) const;
+  void add_members(filing in, std::string_view key, objects& to) const;
+  /// The keys of one required label, under which the fewest are filed.
+  [[nodiscard]] const std::vector<std::string>&
+  narrowest(filing in, const std::vector<std::vector<std::string>>& choices) const;
+
+  persistent_set<entry, by_name> objects_;
+  std::array<groups, filings> indexes_;
+  bool indexed_ = false;
+  bool pods_ = false;
+};
+
+/// From one snapshot of an informer to its next.
+struct snapshot_step {
+  struct change {
+    api::object_ptr now;    // null: it is gone
+    api::object_ptr before; // null: it is new
+  };
+  snapshot after;
+  std::uint64_t serial = 0;    // one more than that of the step before, unless the news is whole
+  std::vector<change> changes; // in order; none with whole news
+};
+
+} // namespace troupe::client
