@@ -1,6 +1,7 @@
 // An informer: the state of one kind of object, listed once and watched from then on, shared by the
 // actors of a process. It survives the loss of its server: it goes on from the last version it saw,
-// at the next server, and lists anew only when that version is gone.
+// at the next server, and lists anew only when that version is gone. It owns the objects and their
+// indexes (snapshot.hpp).
 //
 //   auto pods = client::spawn_informer(at, {.what = {.version = "v1", .resource = "pods"}, .servers
 //   = {api}}); self->tell(pods, client::inform{subscriber});   // on start, and again now and then

@@ -8,7 +8,10 @@ void queue::take_out(pod_id p, entry& e) {
   switch (e.where) {
   case place::active: active_.erase({-e.priority, e.created, p}); break;
   case place::pausing: pausing_.erase({e.ready, p}); break;
-  case place::waiting: waiting_.erase({e.expires, p}); break;
+  case place::waiting:
+    waiting_.erase({e.expires, p});
+    helped_by_[e.helps].erase(p);
+    break;
   case place::gated: --gated_; break;
   case place::taken: break;
   }
@@ -20,7 +23,10 @@ void queue::put(pod_id p, entry& e, place where) {
   switch (where) {
   case place::active: active_.emplace(-e.priority, e.created, p); break;
   case place::pausing: pausing_.emplace(e.ready, p); break;
-  case place::waiting: waiting_.emplace(e.expires, p); break;
+  case place::waiting:
+    waiting_.emplace(e.expires, p);
+    helped_by_[e.helps].insert(p);
+    break;
   case place::gated: ++gated_; break;
   case place::taken: break;
   }
@@ -114,9 +120,9 @@ void queue::failed(pod_id p, instant now) {
 
 void queue::happened(std::uint8_t what, instant now) {
   std::vector<pod_id> hopeful;
-  for (const auto& [expires, p] : waiting_)
-    if ((entries_.at(p).helps & what) != 0)
-      hopeful.push_back(p);
+  for (const auto& [helps, pods] : helped_by_)
+    if ((helps & what) != 0)
+      hopeful.insert(hopeful.end(), pods.begin(), pods.end());
   for (auto p : hopeful)
     try_again(p, entries_.at(p), now);
 }

@@ -74,6 +74,7 @@ private:
   std::set<urgency> active_;
   std::set<timed> pausing_;
   std::set<timed> waiting_;
+  std::map<std::uint8_t, std::set<pod_id>> helped_by_; // the waiting pods, by what may help them
   std::size_t gated_ = 0;
 };
 

@@ -1,4 +1,7 @@
 #include "actors/client/informer.hpp"
+#include "actors/client/kept_views.hpp"
+#include "actors/client/snapshot.hpp"
+#include "config/base/random.hpp"
 #include "tests/support/deterministic.hpp"
 
 #include <doctest/doctest.h>
@@ -54,6 +57,7 @@ api_actor spawn_scripted(const kernel::place& at, const scripted& of) {
 
 api::event event(api::event::kind what, const std::string& name, std::uint64_t version) {
   auto o = std::make_shared<api::object>();
+  o->body = share("{}");
   o->meta.name = name;
   o->meta.version = revision{version};
   return {.what = what, .of = o, .why = {}};
@@ -160,6 +164,77 @@ TEST_CASE("informer: a subscriber that fell silent is forgotten") {
   s.time.settle();
   CHECK(lost->size() == before);
   CHECK(heard->size() == 2);
+}
+
+struct counted_view {
+  static inline int reads = 0;
+  static result<counted_view> from(const api::object&) {
+    ++reads;
+    return counted_view{};
+  }
+};
+
+TEST_CASE("informer: its snapshots never change, and a version is read once for all who have it") {
+  setting s;
+  auto [plain, first] = s.hear("plain");
+  s.start();
+  CHECK_FALSE(first->back().what->step); // nobody has asked
+  auto [who, heard] = s.time.listener<informed_actor, informed>("controller");
+  s.time.tell(s.informer, inform{who, {}, true});
+  s.time.settle();
+  s.first->push({.list = {event(kind::modified, "a", 8), event(kind::deleted, "b", 9)}});
+  s.time.settle();
+  REQUIRE(heard->size() == 2);
+  const auto& before = *(*heard)[0].what->step;
+  const auto& after = *(*heard)[1].what->step;
+  CHECK(after.serial == before.serial + 1);
+  CHECK(before.after.owned("", "").size() == 2);
+  CHECK(after.after.owned("", "").size() == 1);
+  REQUIRE(after.changes.size() == 2);
+  CHECK(after.changes[0].before == before.after.get("", "a"));
+  CHECK(after.changes[1].now == nullptr);
+  for (const auto& o : {after.after.get("", "a"), first->back().what->events[0].of})
+    CHECK(view_of(o, read_as<counted_view>).view != nullptr);
+  CHECK(counted_view::reads == 1);
+}
+
+TEST_CASE("snapshot: each index finds what a scan finds") {
+  random_source random{1};
+  auto any = [&](const char* prefix, int of) { return prefix + std::to_string(random() % of); };
+  snapshot pods;
+  for (int round = 0; round < 1500; ++round) {
+    auto o = std::make_shared<api::object>();
+    o->meta = {.name = any("p", 30), .ns = any("ns", 2), .labels = {{any("k", 2), any("v", 3)}}};
+    o->meta.labels.emplace("app", any("v", 2));
+    if (random() % 3 != 0)
+      o->meta.owners.push_back({.uid = any("u", 3), .controller = true});
+    o->body = share(R"({"spec":{"nodeName":")" + any("n", 4) + R"("}})");
+    random() % 4 == 0 ? pods.erase(o->meta.ns, o->meta.name) : pods.put(o);
+    if (round < 50)
+      continue;
+    pods.index(true);
+    auto scan = [&](const auto& meant) {
+      auto all = pods.all();
+      std::erase_if(all, [&](const auto& one) { return !meant(*one); });
+      return all;
+    };
+    auto uid = any("u", 3);
+    auto node = any("n", 4);
+    auto by = api::parse_label_selector(any("k", 2) + (round % 2 == 0 ? " in (v0,v1)" : "")
+                                        + (round % 3 == 0 ? ",app=v0" : ""))
+                .value();
+    REQUIRE(pods.owned("ns0", uid) == scan([&](const api::object& p) {
+              return p.meta.ns == "ns0" && !p.meta.owners.empty() && p.meta.owners[0].uid == uid;
+            }));
+    REQUIRE(pods.on_node(node) == scan([&](const api::object& p) {
+              return p.body->find('"' + node + '"') != std::string::npos;
+            }));
+    for (const bool orphans : {false, true})
+      REQUIRE(pods.selected("ns1", by, orphans) == scan([&](const api::object& p) {
+                return p.meta.ns == "ns1" && by.matches(p.meta.labels)
+                       && (!orphans || p.meta.owners.empty());
+              }));
+  }
 }
 
 } // namespace
