@@ -54,11 +54,23 @@ add_test(NAME simulation_lost_decisions
 foreach(bug unflushed-log stale-read lost-event hasty-replicaset forceful-statefulset hasty-kubelet)
   add_test(NAME simulation_finds_${bug} COMMAND simulation_chaos --bug ${bug} --seeds 1..20)
 endforeach()
-foreach(target tests_planted simulation_chaos) # their time goes by elsewhere
+
+# Work follows change: one story in a small and a large cluster.
+add_executable(simulation_growth
+  growth/main.cpp growth/verdict.cpp growth/story.cpp growth/node_parts.cpp growth/ledger.cpp growth/counted_new.cpp)
+troupe_unity(simulation_growth growth/counted_new.cpp)
+target_link_libraries(simulation_growth PRIVATE
+  tests_whole actors_names actors_network actors_usage nlohmann_json::nlohmann_json)
+set(offenders ${CMAKE_CURRENT_SOURCE_DIR}/growth/offenders.txt)
+add_test(NAME simulation_growth COMMAND simulation_growth --list ${offenders})
+add_test(NAME simulation_finds_planted_scan COMMAND simulation_growth --list ${offenders} --plant)
+
+foreach(target tests_planted simulation_chaos simulation_growth) # their time goes by elsewhere
   target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
 endforeach()
 
-foreach(target tests_cluster tests_seeds tests_whole tests_planted simulation simulation_whole simulation_chaos)
+foreach(target tests_cluster tests_seeds tests_whole tests_planted simulation simulation_whole simulation_chaos
+    simulation_growth)
   troupe_precompiled(${target} actors_pch)
 endforeach()
 

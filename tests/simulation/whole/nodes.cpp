@@ -36,8 +36,8 @@ kernel::child informer(const char* name, api::request what, const node_life& l,
 
 node_life::node_life(const kernel::process_ptr& p) : process(p), api(p), pods(p), services(p) {}
 
-nodes::nodes(cluster& c, std::size_t how_many, node_rewiring changes)
-    : c_(c), changes_(std::move(changes)) {
+nodes::nodes(cluster& c, std::size_t how_many, node_rewiring changes, node_additions more)
+    : c_(c), changes_(std::move(changes)), more_(std::move(more)) {
   for (std::size_t i = 0; i < how_many; ++i) {
     all_.push_back({.name = c.with.node_names + std::to_string(i),
                     .now = nullptr,
@@ -86,7 +86,9 @@ kernel::tree nodes::tree(std::size_t at, const std::shared_ptr<node_life>& l) {
   kernel::tree beside;
   if (changes_)
     changes_(l->process, k, beside);
-  auto parts = kubelet::assemble(l->process, std::move(k));
+  auto parts = kubelet::assemble(l->process, k);
+  if (more_)
+    more_(l->process, k, parts, beside);
   l->engine = parts.engine;
   kernel::tree informers;
   informers.children = {informer("pods", kubelet::pods_of(name), *l, l->pods),

@@ -7,8 +7,9 @@
 #include "tests/simulation/whole/node_runtime.hpp"
 
 namespace troupe::kubelet {
+struct assembled;
 struct settings;
-}
+} // namespace troupe::kubelet
 
 namespace troupe::sim {
 
@@ -28,10 +29,13 @@ struct node_life {
 /// Where a test changes each life of a node: what its kubelet is given, and actors beside it.
 using node_rewiring =
   std::function<void(const kernel::process_ptr&, kubelet::settings&, kernel::tree& beside)>;
+/// Adds actors that need the parts of the assembled kubelet.
+using node_additions = std::function<void(const kernel::process_ptr&, const kubelet::settings&,
+                                          const kubelet::assembled&, kernel::tree& beside)>;
 
 class nodes {
 public:
-  nodes(cluster& c, std::size_t how_many, node_rewiring changes = {});
+  nodes(cluster& c, std::size_t how_many, node_rewiring changes = {}, node_additions more = {});
   ~nodes();
   nodes(const nodes&) = delete;
   nodes& operator=(const nodes&) = delete;
@@ -67,6 +71,7 @@ private:
 
   cluster& c_;
   node_rewiring changes_;
+  node_additions more_;
   std::vector<one> all_;
   std::vector<std::shared_ptr<node_life>> past_;
 };
