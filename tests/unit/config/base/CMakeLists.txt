@@ -1,1 +1,3 @@
-troupe_test(unit_config_base SOURCES result_test.cpp random_test.cpp encoding_test.cpp printable_test.cpp USES config_base)
+troupe_test(unit_config_base
+  SOURCES result_test.cpp random_test.cpp encoding_test.cpp printable_test.cpp persistent_set_test.cpp
+  USES config_base)
