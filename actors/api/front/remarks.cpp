@@ -1,7 +1,7 @@
 #include "actors/api/front/remarks.hpp"
 
+#include "actors/kernel/trace/parent.hpp"
 #include "actors/kernel/trace/remark.hpp"
-#include "actors/trace/parent.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -51,7 +51,8 @@ void remark_request(const api::request& what, const request_end& end) {
   it.by.note = std::to_string(end.code) + " " + reason_to_keep(what, end);
   if (refused || slow)
     remark(refused ? typeid(requests::refused) : typeid(requests::slow), it);
-  if (auto parent = traces::read_parent(it.by.parent); parent && parent->sampled && end.answer)
+  if (auto parent = kernel::trace::read_parent(it.by.parent);
+      parent && parent->sampled && end.answer)
     remark(typeid(requests::sampled), it);
 }
 

@@ -4,7 +4,7 @@
 #include "actors/api/http/mapping.hpp"
 #include "actors/chaos/agent/caller.hpp"
 #include "actors/client/steady.hpp"
-#include "actors/main/up/hollow_names.hpp"
+#include "config/api/hollow_label.hpp"
 #include "config/base/process_names.hpp"
 
 #include <nlohmann/json.hpp>
@@ -97,7 +97,7 @@ void list_nodes(gateway_ptr self) {
   api::request what;
   what.verb = api::verb::list;
   what.resource = "nodes";
-  what.options.label_selector = std::string{"!"} + up::hollow_label;
+  what.options.label_selector = std::string{"!"} + api::hollow_label;
   read_api(self, std::move(what), [self](result<json> list) {
     auto& s = self->state;
     s.listing = false;

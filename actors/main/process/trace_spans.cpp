@@ -1,6 +1,6 @@
 #include "actors/main/process/trace_spans.hpp"
 
-#include "actors/trace/parent.hpp"
+#include "actors/kernel/trace/parent.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -33,8 +33,8 @@ std::vector<std::pair<std::string, std::string>> attributes_of(const json& e) {
 
 /// Trace and parent of each message, by its span's id. A batch that serves several callers belongs
 /// to the nearest. Goes by causes alone: the clocks of processes may differ.
-std::map<std::string, traces::parent> parents_of(const trace_events& chain) {
-  std::map<std::string, traces::parent> out;
+std::map<std::string, kernel::trace::parent> parents_of(const trace_events& chain) {
+  std::map<std::string, kernel::trace::parent> out;
   std::map<std::string, std::vector<std::string>> effects;
   std::deque<std::string> open;
   for (const auto& e : chain) {
@@ -42,7 +42,7 @@ std::map<std::string, traces::parent> parents_of(const trace_events& chain) {
     for (const auto& c : e.value("causes", json::array()))
       effects[hex_id(c, 16)].push_back(span);
     if (auto given =
-          traces::read_parent(e.value(json::json_pointer("/asked_by/traceparent"), ""))) {
+          kernel::trace::read_parent(e.value(json::json_pointer("/asked_by/traceparent"), ""))) {
       out[span] = *given;
       open.push_back(span);
     }
@@ -50,7 +50,8 @@ std::map<std::string, traces::parent> parents_of(const trace_events& chain) {
   auto hand_down = [&] {
     for (; !open.empty(); open.pop_front())
       for (const auto& next : effects[open.front()])
-        if (out.try_emplace(next, traces::parent{out[open.front()].trace, open.front()}).second)
+        if (out.try_emplace(next, kernel::trace::parent{out[open.front()].trace, open.front()})
+              .second)
           open.push_back(next);
   };
   hand_down();

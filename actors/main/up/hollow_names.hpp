@@ -1,14 +1,14 @@
 // What hollow nodes are called, and the grant that lets a node speak for them (docs/adr/0031).
 #pragma once
 
+#include "config/api/hollow_label.hpp"
 #include "config/settings/node.hpp"
 
 #include <string>
 
 namespace troupe::up {
 
-/// Of every hollow Node, with the value "true".
-inline constexpr auto hollow_label = "troupe.io/hollow";
+using api::hollow_label;
 
 /// Only a simulated node has any: real pods must not land on nodes that run nothing.
 bool has_hollow_nodes(const settings::node& of);

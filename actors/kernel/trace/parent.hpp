@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace troupe::traces {
+namespace troupe::kernel::trace {
 
 struct parent {
   std::string trace; // 32 hexadecimal digits
@@ -28,4 +28,4 @@ inline std::optional<parent> read_parent(std::string_view text) {
   return is_zero(out.trace) || is_zero(out.span) ? std::nullopt : std::optional{out};
 }
 
-} // namespace troupe::traces
+} // namespace troupe::kernel::trace
