@@ -1,6 +1,7 @@
 #include "actors/why/look.hpp"
 
 #include "config/api/object.hpp"
+#include "config/codec/member.hpp"
 
 #include <algorithm>
 #include <array>
@@ -8,7 +9,6 @@
 namespace troupe::why {
 namespace {
 
-const json nothing;
 const json no_entries = json::array();
 
 /// One digit behind the point, if it says something.
@@ -21,14 +21,8 @@ std::string with_tenth(std::int64_t tenths) {
 
 const json& at(const json& tree, steps path) {
   const auto* here = &tree;
-  for (auto key : path) {
-    if (!here->is_object())
-      return nothing;
-    auto found = here->find(key);
-    if (found == here->end())
-      return nothing;
-    here = &*found;
-  }
+  for (auto key : path)
+    here = &codec::member(*here, key);
   return *here;
 }
 

@@ -1,39 +1,22 @@
 #include "config/kubeconfig/kubeconfig.hpp"
 
 #include "config/base/encoding.hpp"
+#include "config/codec/base64.hpp"
 #include "config/pki/certificate.hpp"
 #include "config/pki/files.hpp"
 #include "config/pki/ownership.hpp"
 
 #include <charconv>
-#include <openssl/evp.h>
 #include <yaml-cpp/yaml.h>
 
 namespace troupe::kubeconfig {
 namespace {
 
-std::string to_base64(const std::string& bytes) {
-  std::string out((bytes.size() + 2) / 3 * 4, '\0');
-  EVP_EncodeBlock(reinterpret_cast<unsigned char*>(out.data()),
-                  reinterpret_cast<const unsigned char*>(bytes.data()),
-                  static_cast<int>(bytes.size()));
-  return out;
-}
-
 result<std::string> from_base64(const std::string& what, std::string text) {
   std::erase_if(text, [](char c) { return c == '\n' || c == ' ' || c == '\r'; });
-  failure bad{.reason = reason::bad_request, .message = what + " is not base64"};
-  if (text.size() % 4 != 0)
-    return bad;
-  std::string out(text.size() / 4 * 3, '\0');
-  auto size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(out.data()),
-                              reinterpret_cast<const unsigned char*>(text.data()),
-                              static_cast<int>(text.size()));
-  if (size < 0)
-    return bad;
-  auto padding = text.ends_with("==") ? 2U : text.ends_with('=') ? 1U : 0U;
-  out.resize(static_cast<std::size_t>(size) - padding);
-  return out;
+  if (auto bytes = codec::from_base64(text))
+    return std::move(*bytes);
+  return failure{.reason = reason::bad_request, .message = what + " is not base64"};
 }
 
 /// A scalar of a mapping; empty when it is not there.
@@ -109,16 +92,16 @@ std::string encode(const access& what) {
   YAML::Node cluster;
   cluster["server"] = what.server;
   if (!what.ca_pem.empty())
-    cluster["certificate-authority-data"] = to_base64(what.ca_pem);
+    cluster["certificate-authority-data"] = codec::to_base64(what.ca_pem);
   if (!what.server_name.empty())
     cluster["tls-server-name"] = what.server_name;
   if (what.insecure)
     cluster["insecure-skip-tls-verify"] = true;
   YAML::Node user{YAML::NodeType::Map};
   if (!what.certificate_pem.empty())
-    user["client-certificate-data"] = to_base64(what.certificate_pem);
+    user["client-certificate-data"] = codec::to_base64(what.certificate_pem);
   if (!what.key_pem.empty())
-    user["client-key-data"] = to_base64(what.key_pem);
+    user["client-key-data"] = codec::to_base64(what.key_pem);
   if (!what.token.empty())
     user["token"] = what.token;
   YAML::Node context;

@@ -1,5 +1,6 @@
 #include "config/pki/jwt.hpp"
 
+#include "config/codec/base64.hpp"
 #include "config/pki/algorithm.hpp"
 #include "config/pki/certificate.hpp"
 #include "config/pki/openssl.hpp"
@@ -24,16 +25,6 @@ failure refused() {
 std::string_view algorithm(const key& k) {
   const auto* by = algorithm_of(k);
   return by == nullptr ? std::string_view{} : by->name;
-}
-
-int digit(char c) {
-  if (c >= 'A' && c <= 'Z')
-    return c - 'A';
-  if (c >= 'a' && c <= 'z')
-    return c - 'a' + 26;
-  if (c >= '0' && c <= '9')
-    return c - '0' + 52;
-  return c == '-' ? 62 : c == '_' ? 63 : -1;
 }
 
 std::string number_of(const key& k, const char* parameter) {
@@ -113,22 +104,13 @@ std::optional<named_key> read_jwk(const json& from) {
 } // namespace
 
 result<std::string> from_base64url(std::string_view text) {
-  std::string out;
-  out.reserve(text.size() * 3 / 4);
-  unsigned pending = 0;
-  int bits = 0;
-  for (char c : text) {
-    auto value = digit(c);
-    if (value < 0)
-      return failure{.reason = reason::bad_request, .message = "not base64url"};
-    pending = (pending << 6) | static_cast<unsigned>(value);
-    if ((bits += 6) >= 8)
-      out += static_cast<char>((pending >> (bits -= 8)) & 255);
-  }
-  if (bits >= 6
-      || (pending & ((1U << bits) - 1)) != 0) // a digit too many, or bits that say nothing
+  std::string padded{text};
+  std::ranges::replace(padded, '-', '+');
+  std::ranges::replace(padded, '_', '/');
+  auto bytes = codec::from_base64(padded.append((4 - text.size() % 4) % 4, '='));
+  if (!bytes || base64url(*bytes) != text) // padding, the other alphabet, or bits that say nothing
     return failure{.reason = reason::bad_request, .message = "not base64url"};
-  return out;
+  return std::move(*bytes);
 }
 
 result<std::string> sign_jwt(const key& by, std::string_view claims) {

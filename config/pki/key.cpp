@@ -1,8 +1,10 @@
 #include "config/pki/key.hpp"
 
+#include "config/codec/base64.hpp"
 #include "config/pki/algorithm.hpp"
 #include "config/pki/openssl.hpp"
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <cstring>
@@ -238,19 +240,10 @@ bool key::verify(std::string_view data, std::string_view signature) const {
 bool key::same_public(const key& other) const { return EVP_PKEY_eq(native(), other.native()) == 1; }
 
 std::string base64url(std::string_view bytes) {
-  constexpr std::string_view alphabet =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-  std::string out;
-  out.reserve((bytes.size() * 4 + 2) / 3);
-  unsigned pending = 0;
-  int bits = 0;
-  for (char c : bytes) {
-    pending = (pending << 8) | static_cast<unsigned char>(c);
-    for (bits += 8; bits >= 6; bits -= 6)
-      out += alphabet[(pending >> (bits - 6)) & 63];
-  }
-  if (bits > 0)
-    out += alphabet[(pending << (6 - bits)) & 63];
+  auto out = codec::to_base64(bytes);
+  out.erase(out.find_last_not_of('=') + 1);
+  std::ranges::replace(out, '+', '-');
+  std::ranges::replace(out, '/', '_');
   return out;
 }
 

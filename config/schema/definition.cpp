@@ -1,5 +1,6 @@
 #include "config/schema/definition.hpp"
 
+#include "config/codec/member.hpp"
 #include "config/schema/conversion.hpp"
 #include "config/schema/sharing.hpp"
 
@@ -25,12 +26,7 @@ std::string text(const json& of, const char* key) {
   auto at = of.is_object() ? of.find(key) : of.end();
   return at != of.end() && at->is_string() ? at->get<std::string>() : std::string{};
 }
-const json& part(const json& of, const char* key) {
-  static const json none;
-  auto at = of.is_object() ? of.find(key) : of.end();
-  return at == of.end() ? none : *at;
-}
-bool flag(const json& of, const char* key) { return part(of, key) == json(true); }
+bool flag(const json& of, const char* key) { return codec::member(of, key) == json(true); }
 std::vector<std::string> texts(const json& list) {
   return list.is_array() ? list.get<std::vector<std::string>>() : std::vector<std::string>{};
 }
@@ -95,18 +91,18 @@ class maker {
 public:
   maker(const json& crd, const catalog& base, whole_definition& out)
       : crd_(crd)
-      , spec_(part(crd, "spec"))
+      , spec_(codec::member(crd, "spec"))
       , out_(out)
       , meta_(*base.definition("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta"))
       , list_meta_(*base.definition("io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta")) {
-    const auto& accepted = part(part(crd, "status"), "acceptedNames");
-    names_ = text(accepted, "kind").empty() ? part(spec_, "names") : accepted;
+    const auto& accepted = codec::member(codec::member(crd, "status"), "acceptedNames");
+    names_ = text(accepted, "kind").empty() ? codec::member(spec_, "names") : accepted;
   }
 
   void make() {
     std::vector<resource*> all;
     resource* stored = nullptr;
-    for (const auto& v : part(spec_, "versions")) {
+    for (const auto& v : codec::member(spec_, "versions")) {
       all.push_back(&make_version(v));
       if (flag(v, "storage"))
         stored = all.back();
@@ -115,9 +111,11 @@ public:
     }
     for (auto* r : all)
       customs_.at(r)->stored = stored ? stored : r;
-    if (const auto& hook = part(part(spec_, "conversion"), "webhook"); hook.is_object()) {
-      out_.converted = {.server = std::make_shared<const json>(part(hook, "clientConfig")),
-                        .review_version = review_version_of(part(hook, "conversionReviewVersions")),
+    if (const auto& hook = codec::member(codec::member(spec_, "conversion"), "webhook");
+        hook.is_object()) {
+      out_.converted = {.server = std::make_shared<const json>(codec::member(hook, "clientConfig")),
+                        .review_version =
+                          review_version_of(codec::member(hook, "conversionReviewVersions")),
                         .versions = {all.begin(), all.end()}};
       for (auto& kind : out_.kinds)
         kind.converted = &out_.converted;
@@ -134,19 +132,20 @@ private:
     auto& r = out_.texts.make_resource();
     r.group = keep(text(spec_, "group"));
     r.version = keep(text(v, "name"));
-    r.plural = keep(text(part(spec_, "names"), "plural"));
+    r.plural = keep(text(codec::member(spec_, "names"), "plural"));
     r.kind = keep(text(names_, "kind"));
     r.singular = keep(text(names_, "singular"));
     r.list_kind = keep(text(names_, "listKind"));
-    r.short_names = out_.texts.keep(texts(part(names_, "shortNames")));
-    r.categories = out_.texts.keep(texts(part(names_, "categories")));
+    r.short_names = out_.texts.keep(texts(codec::member(names_, "shortNames")));
+    r.categories = out_.texts.keep(texts(codec::member(names_, "categories")));
     r.namespaced = text(spec_, "scope") == "Namespaced";
     r.verbs = all_verbs;
     auto name = type_name(r.group, r.version, r.kind);
-    out_.roots.push_back(shared_root(part(part(v, "schema"), "openAPIV3Schema"), meta_, name));
+    out_.roots.push_back(
+      shared_root(codec::member(codec::member(v, "schema"), "openAPIV3Schema"), meta_, name));
     r.of = out_.roots.back().get();
     r.columns = columns_of(v);
-    r.subresources = subresources_of(r, part(v, "subresources"));
+    r.subresources = subresources_of(r, codec::member(v, "subresources"));
     r.status_separate = r.find("status") != nullptr;
     if (flag(v, "deprecated")) {
       auto said = text(v, "deprecationWarning");
@@ -161,7 +160,7 @@ private:
   /// Names the best later version that is served and not deprecated, if there is one.
   std::string deprecation_of(const resource& r) const {
     std::string best{r.version};
-    for (const auto& v : part(spec_, "versions"))
+    for (const auto& v : codec::member(spec_, "versions"))
       if (flag(v, "served") && !flag(v, "deprecated") && better_version(text(v, "name"), best))
         best = text(v, "name");
     auto kind = " " + std::string{r.kind};
@@ -171,7 +170,7 @@ private:
 
   std::span<const column> columns_of(const json& v) {
     std::vector<column> out{{"Name", "string", "name", 0, "name"}};
-    const auto& wanted = part(v, "additionalPrinterColumns");
+    const auto& wanted = codec::member(v, "additionalPrinterColumns");
     if (!wanted.is_array() || wanted.empty())
       out.push_back({"Age", "date", "", 0, "custom(.metadata.creationTimestamp)"});
     else
@@ -187,9 +186,9 @@ private:
 
   std::span<const subresource> subresources_of(const resource& r, const json& given) {
     std::vector<subresource> out;
-    if (part(given, "status").is_object())
+    if (codec::member(given, "status").is_object())
       out.push_back({"status", r.group, r.version, r.kind, part_verbs});
-    if (part(given, "scale").is_object())
+    if (codec::member(given, "scale").is_object())
       out.push_back({"scale", "autoscaling", "v1", "Scale", part_verbs});
     return out_.texts.keep(std::move(out));
   }
@@ -197,18 +196,18 @@ private:
   custom_kind& custom_of(const resource& r, const json& v) {
     auto& out = out_.kinds.emplace_back();
     customs_[&r] = &out;
-    const auto& meta = part(crd_, "metadata");
+    const auto& meta = codec::member(crd_, "metadata");
     out.definition = keep(text(meta, "name"));
     out.uid = keep(text(meta, "uid"));
     out.terminating = meta.contains("deletionTimestamp");
     out.first_schema = meta.value("generation", std::int64_t{1}) <= 1;
     std::vector<std::string> fields;
-    if (const auto& all = part(v, "selectableFields"); all.is_array())
+    if (const auto& all = codec::member(v, "selectableFields"); all.is_array())
       for (const auto& f : all)
         if (auto path = text(f, "jsonPath"); path.size() > 1)
           fields.push_back(path.substr(1));
     out.selectable = out_.texts.keep(fields);
-    const auto& scale = part(part(v, "subresources"), "scale");
+    const auto& scale = codec::member(codec::member(v, "subresources"), "scale");
     auto path = [&](const char* key) {
       return out_.texts.keep(member_path(text(scale, key)).value_or(std::vector<std::string>{}));
     };
@@ -339,7 +338,7 @@ private:
 } // namespace
 
 bool is_established(const json& crd) {
-  const auto& all = part(part(crd, "status"), "conditions");
+  const auto& all = codec::member(codec::member(crd, "status"), "conditions");
   return all.is_array() && std::any_of(all.begin(), all.end(), [](const json& c) {
            return text(c, "type") == "Established" && text(c, "status") == "True";
          });

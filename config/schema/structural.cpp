@@ -1,5 +1,6 @@
 #include "config/schema/structural.hpp"
 
+#include "config/codec/member.hpp"
 #include "config/schema/pattern.hpp"
 #include "config/schema/published.hpp"
 #include "config/schema/rule_list.hpp"
@@ -14,16 +15,9 @@ namespace {
 
 using json = nlohmann::json;
 
-const json& part(const json& of, const char* key) {
-  static const json none;
-  if (!of.is_object())
-    return none;
-  auto at = of.find(key);
-  return at == of.end() ? none : *at;
-}
-bool flag(const json& of, const char* key) { return part(of, key) == json(true); }
+bool flag(const json& of, const char* key) { return codec::member(of, key) == json(true); }
 std::string text(const json& of, const char* key) {
-  const auto& at = part(of, key);
+  const auto& at = codec::member(of, key);
   return at.is_string() ? at.get<std::string>() : std::string{};
 }
 std::vector<std::string> texts(const json& list) {
@@ -36,11 +30,11 @@ std::vector<std::string> texts(const json& list) {
 }
 
 std::optional<double> number(const json& of, const char* key) {
-  const auto& at = part(of, key);
+  const auto& at = codec::member(of, key);
   return at.is_number() ? std::optional{at.get<double>()} : std::nullopt;
 }
 std::optional<std::int64_t> count(const json& of, const char* key) {
-  const auto& at = part(of, key);
+  const auto& at = codec::member(of, key);
   return at.is_number() ? std::optional{at.get<std::int64_t>()} : std::nullopt;
 }
 
@@ -79,28 +73,28 @@ void read_scalars(const json& schema, bounds& to) {
     if (compiled->ok())
       to.matches = std::move(compiled);
   }
-  if (const auto& values = part(schema, "enum"); values.is_array())
+  if (const auto& values = codec::member(schema, "enum"); values.is_array())
     to.values.assign(values.begin(), values.end());
-  to.required = texts(part(schema, "required"));
+  to.required = texts(codec::member(schema, "required"));
 }
 
 bounds bounds_of(const json& schema, bool nested) {
   bounds out;
   read_scalars(schema, out);
-  if (!says_int_or_string(part(schema, "anyOf")))
-    out.any_of = bounds_of_each(part(schema, "anyOf"));
-  out.all_of = bounds_of_each(part(schema, "allOf"));
-  out.one_of = bounds_of_each(part(schema, "oneOf"));
-  if (const auto& no = part(schema, "not"); no.is_object())
+  if (!says_int_or_string(codec::member(schema, "anyOf")))
+    out.any_of = bounds_of_each(codec::member(schema, "anyOf"));
+  out.all_of = bounds_of_each(codec::member(schema, "allOf"));
+  out.one_of = bounds_of_each(codec::member(schema, "oneOf"));
+  if (const auto& no = codec::member(schema, "not"); no.is_object())
     out.none_of.push_back(bounds_of(no, true));
   if (!nested)
     return out;
-  if (const auto& all = part(schema, "properties"); all.is_object())
+  if (const auto& all = codec::member(schema, "properties"); all.is_object())
     for (const auto& [name, one] : all.items())
       out.properties.push_back({name, bounds_of(one, true)});
-  if (const auto& each = part(schema, "items"); each.is_object())
+  if (const auto& each = codec::member(schema, "items"); each.is_object())
     out.items.push_back(bounds_of(each, true));
-  if (const auto& each = part(schema, "additionalProperties"); each.is_object())
+  if (const auto& each = codec::member(schema, "additionalProperties"); each.is_object())
     out.others.push_back(bounds_of(each, true));
   return out;
 }
@@ -114,7 +108,7 @@ bool says_something(const bounds& b) {
 
 std::shared_ptr<const rule_list> rules_of(const json& schema, const type& of) {
   auto out = std::make_shared<rule_list>();
-  out->written = part(schema, "x-kubernetes-validations");
+  out->written = codec::member(schema, "x-kubernetes-validations");
   std::copy_if(of.fields.begin(), of.fields.end(), std::back_inserter(out->fields),
                [](const field& f) { return rules_in(*f.of); });
   auto below = !out->fields.empty() || (of.element && rules_in(*of.element));
@@ -155,7 +149,8 @@ public:
     auto named = text(schema, "type");
     if (named.empty() && flag(schema, "x-kubernetes-int-or-string"))
       out.what = shape::int_or_string;
-    else if (named == "object" || (named.empty() && part(schema, "properties").is_object()))
+    else if (named == "object"
+             || (named.empty() && codec::member(schema, "properties").is_object()))
       make_object(schema, named.empty(), out);
     else if (named == "array")
       make_array(schema, out);
@@ -167,7 +162,7 @@ public:
                                       : shape::any;
     auto b = bounds_of(schema, false);
     b.rules = rules_of(schema, out);
-    if (const auto& meta = part(part(schema, "properties"), "metadata");
+    if (const auto& meta = codec::member(codec::member(schema, "properties"), "metadata");
         root && meta.contains("properties")) // of name and generateName
       b.properties.push_back({"metadata", bounds_of(meta, true)});
     if (out.embedded && out.what == shape::object)
@@ -210,8 +205,8 @@ private:
   }
 
   void make_object(const json& schema, bool untyped, type& out) {
-    const auto& others = part(schema, "additionalProperties");
-    const auto& named = part(schema, "properties");
+    const auto& others = codec::member(schema, "additionalProperties");
+    const auto& named = codec::member(schema, "properties");
     if (!others.is_null() && !named.is_object()) {
       out.what = shape::map;
       out.element = shared(others);
@@ -219,7 +214,7 @@ private:
     }
     out.what = shape::object;
     out.untyped = untyped;
-    auto required = texts(part(schema, "required"));
+    auto required = texts(codec::member(schema, "required"));
     std::vector<field> all;
     if (named.is_object())
       for (const auto& [name, one] : named.items()) {
@@ -234,11 +229,11 @@ private:
 
   void make_array(const json& schema, type& out) {
     out.what = shape::array;
-    out.element = shared(part(schema, "items"));
+    out.element = shared(codec::member(schema, "items"));
     auto kind = text(schema, "x-kubernetes-list-type");
     out.list = kind == "map" ? list_kind::map : kind == "set" ? list_kind::set : list_kind::atomic;
     if (out.list == list_kind::map)
-      out.list_keys = in_.keep(texts(part(schema, "x-kubernetes-list-map-keys")));
+      out.list_keys = in_.keep(texts(codec::member(schema, "x-kubernetes-list-map-keys")));
   }
 
   Home& in_;

@@ -1,6 +1,7 @@
 // HorizontalPodAutoscaler between autoscaling/v1 and v2, as Kubernetes converts it
 // (pkg/apis/autoscaling/v1/conversion.go): the annotations hold metrics in v1's own form and the
 // behavior with capital letters.
+#include "config/codec/member.hpp"
 #include "config/schema/walk.hpp"
 #include "config/versions/rows.hpp"
 
@@ -71,11 +72,8 @@ constexpr std::array<source, 5> states{{{"resource", resource_state},
 
 /// A member that is an object or a list; null where there is none.
 const json& part(const json& of, const char* key) {
-  static const json nothing;
-  if (!of.is_object())
-    return nothing;
-  auto at = of.find(key);
-  return at != of.end() && at->is_structured() ? *at : nothing;
+  const auto& found = codec::member(of, key);
+  return found.is_structured() ? found : codec::null_json();
 }
 
 std::string text(const json& of, const char* key) {

@@ -1,4 +1,5 @@
 // What iptables-save and nft print, as tables.
+#include "config/codec/member.hpp"
 #include "netd/firewall/table.hpp"
 
 #include <nlohmann/json.hpp>
@@ -94,11 +95,7 @@ rule iptables_rule(std::istream& words) {
   return out;
 }
 
-/// Null where there is none.
-const json& part(const json& of, const char* name) {
-  static const json none;
-  return of.is_object() && of.contains(name) ? of[name] : none;
-}
+using codec::member;
 
 std::string word_of(const json& value) {
   return value.is_string() ? value.get<std::string>() : value.is_number() ? value.dump() : "";
@@ -106,13 +103,13 @@ std::string word_of(const json& value) {
 
 /// False: some cannot be known.
 bool add_values(std::vector<std::string>& to, const json& value, int depth = 0) {
-  const auto& many = value.is_array() ? value : part(value, "set");
+  const auto& many = value.is_array() ? value : member(value, "set");
   if (many.is_array() && depth < 2)
     return std::all_of(many.begin(), many.end(),
                        [&](const json& one) { return add_values(to, one, depth + 1); });
-  if (const auto& prefix = part(value, "prefix"); prefix.is_object())
-    to.push_back(word_of(part(prefix, "addr")) + '/' + word_of(part(prefix, "len")));
-  else if (const auto& range = part(value, "range"); range.is_array() && range.size() == 2)
+  if (const auto& prefix = member(value, "prefix"); prefix.is_object())
+    to.push_back(word_of(member(prefix, "addr")) + '/' + word_of(member(prefix, "len")));
+  else if (const auto& range = member(value, "range"); range.is_array() && range.size() == 2)
     to.push_back(word_of(range[0]) + '-' + word_of(range[1]));
   else
     to.push_back(word_of(value));
@@ -120,19 +117,19 @@ bool add_values(std::vector<std::string>& to, const json& value, int depth = 0) 
 }
 
 void add_match(rule& to, const json& left, const std::string& op, const json& right) {
-  const auto& payload = part(left, "payload");
-  const auto layer = word_of(part(payload, "protocol"));
+  const auto& payload = member(left, "payload");
+  const auto layer = word_of(member(payload, "protocol"));
   if (layer == "ip6" || layer == "icmpv6")
     to.all.push_back({.of = field::family, .any = {"ipv6"}});
   else if (!layer.empty() && layer != "ip" && layer != "th" && layer != "ether")
     to.all.push_back({.of = field::protocol, .any = {layer}});
-  const auto key = word_of(part(part(left, "meta"), "key"));
-  const auto tracked = word_of(part(part(left, "ct"), "key"));
+  const auto key = word_of(member(member(left, "meta"), "key"));
+  const auto tracked = word_of(member(member(left, "ct"), "key"));
   condition c{.negated = op == "!="};
-  if (const auto& fib = part(left, "fib"); word_of(part(fib, "result")) == "type")
-    c.of = part(fib, "flags") == json::array({"daddr"}) ? field::kind : field::unknown;
+  if (const auto& fib = member(left, "fib"); word_of(member(fib, "result")) == "type")
+    c.of = member(fib, "flags") == json::array({"daddr"}) ? field::kind : field::unknown;
   else if (layer != "ether" && key != "protocol")
-    c.of = field_named(word_of(part(payload, "field")) + key + tracked);
+    c.of = field_named(word_of(member(payload, "field")) + key + tracked);
   if (!add_values(c.any, right) || (op != "==" && op != "!=" && op != "in"))
     c.of = field::unknown;
   to.all.push_back(std::move(c));
@@ -145,32 +142,32 @@ void take_verdict(rule& to, const json& said) {
   for (const auto& [word, does] : verdicts)
     if (said.is_object() && said.contains(word)) {
       to.does = does;
-      to.target = word_of(part(said[word], "target"));
+      to.target = word_of(member(said[word], "target"));
     }
 }
 
 void add_nft_rule(chain& to, const json& said) {
-  rule out{.comment = word_of(part(said, "comment"))};
-  if (const auto& handle = part(said, "handle"); handle.is_number_unsigned())
+  rule out{.comment = word_of(member(said, "comment"))};
+  if (const auto& handle = member(said, "handle"); handle.is_number_unsigned())
     out.handle = handle.get<std::uint64_t>();
-  for (const auto& step : part(said, "expr")) {
-    if (const auto& match = part(step, "match"); match.is_object())
-      add_match(out, part(match, "left"), word_of(part(match, "op")), part(match, "right"));
+  for (const auto& step : member(said, "expr")) {
+    if (const auto& match = member(step, "match"); match.is_object())
+      add_match(out, member(match, "left"), word_of(member(match, "op")), member(match, "right"));
     if (step.contains("xt") || step.contains("quota") || step.contains("meter")
-        || step.contains("ct count") || part(part(step, "limit"), "inv") == true)
+        || step.contains("ct count") || member(member(step, "limit"), "inv") == true)
       out.all.push_back({});
     out.logs = out.logs || step.contains("log");
     take_verdict(out, step);
-    const auto& map = part(step, "vmap");
-    if (part(map, "data").is_string()) { // a named one
+    const auto& map = member(step, "vmap");
+    if (member(map, "data").is_string()) { // a named one
       out.all.push_back({});
       out.does = action::accept;
     }
-    for (const auto& one : part(part(map, "data"), "set")) {
+    for (const auto& one : member(member(map, "data"), "set")) {
       if (!one.is_array() || one.size() != 2)
         continue;
       auto& single = to.rules.emplace_back(out);
-      add_match(single, part(map, "key"), "==", one[0]);
+      add_match(single, member(map, "key"), "==", one[0]);
       take_verdict(single, one[1]);
     }
   }
@@ -202,21 +199,21 @@ std::vector<table> read_nftables(std::string_view text) {
   std::map<std::string, table> all;
   std::set<std::string> dormant;
   auto table_of = [](const json& thing, const char* key = "table") {
-    return word_of(part(thing, "family")) + ' ' + word_of(part(thing, key));
+    return word_of(member(thing, "family")) + ' ' + word_of(member(thing, key));
   };
-  for (const auto& one : part(said, "nftables")) {
+  for (const auto& one : member(said, "nftables")) {
     std::vector<std::string> flags;
-    add_values(flags, part(part(one, "table"), "flags"));
+    add_values(flags, member(member(one, "table"), "flags"));
     if (std::ranges::count(flags, "dormant") != 0)
-      dormant.insert(table_of(part(one, "table"), "name"));
-    if (const auto& c = part(one, "chain"); c.is_object()) {
-      auto& made = all[table_of(c)].chains[word_of(part(c, "name"))];
-      if (word_of(part(c, "type")) == "filter")
-        made.at = hook_named(word_of(part(c, "hook")));
-      made.drops = word_of(part(c, "policy")) == "drop";
+      dormant.insert(table_of(member(one, "table"), "name"));
+    if (const auto& c = member(one, "chain"); c.is_object()) {
+      auto& made = all[table_of(c)].chains[word_of(member(c, "name"))];
+      if (word_of(member(c, "type")) == "filter")
+        made.at = hook_named(word_of(member(c, "hook")));
+      made.drops = word_of(member(c, "policy")) == "drop";
     }
-    if (const auto& r = part(one, "rule"); r.is_object())
-      add_nft_rule(all[table_of(r)].chains[word_of(part(r, "chain"))], r);
+    if (const auto& r = member(one, "rule"); r.is_object())
+      add_nft_rule(all[table_of(r)].chains[word_of(member(r, "chain"))], r);
   }
   std::vector<table> out;
   for (auto& [name, t] : all) {

@@ -1,6 +1,7 @@
 #include "actors/api/auth/tokens.hpp"
 
 #include "config/api/peek.hpp"
+#include "config/codec/member.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -23,11 +24,7 @@ std::int64_t seconds_of(instant t) {
   return std::chrono::duration_cast<std::chrono::seconds>(t.time_since_epoch()).count();
 }
 
-const json& member(const json& tree, const char* key) {
-  static const json none;
-  auto at = tree.is_object() ? tree.find(key) : tree.end();
-  return at == tree.end() ? none : *at;
-}
+using codec::member;
 
 std::string text_in(const json& tree, const char* key) {
   const auto& value = member(tree, key);

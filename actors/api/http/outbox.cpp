@@ -1,6 +1,7 @@
 #include "actors/api/http/outbox.hpp"
 
 #include "actors/api/http/websocket.hpp"
+#include "config/codec/base64.hpp"
 
 #include <utility>
 
@@ -221,7 +222,7 @@ push exchange::write(shared_bytes piece) {
   case encoding::text: return box_->write(share(websocket::frame(websocket::kind::text, *piece)));
   case encoding::binary: break;
   case encoding::base64:
-    return box_->write(share(websocket::frame(websocket::kind::text, websocket::base64(*piece))));
+    return box_->write(share(websocket::frame(websocket::kind::text, codec::to_base64(*piece))));
   }
   return box_->write(share(websocket::frame(websocket::kind::binary, *piece)));
 }

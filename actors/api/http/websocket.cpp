@@ -1,5 +1,7 @@
 #include "actors/api/http/websocket.hpp"
 
+#include "config/codec/base64.hpp"
+
 #include <algorithm>
 #include <openssl/evp.h>
 
@@ -13,7 +15,7 @@ std::string accept_value(std::string_view key) {
   std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
   unsigned size = 0;
   EVP_Digest(text.data(), text.size(), digest.data(), &size, EVP_sha1(), nullptr);
-  return base64({reinterpret_cast<const char*>(digest.data()), size});
+  return codec::to_base64({reinterpret_cast<const char*>(digest.data()), size});
 }
 
 void append_number(std::string& to, std::uint64_t number, int bytes) {
@@ -68,15 +70,6 @@ fields handshake(const fields& asked, std::string_view protocol) {
              {"Sec-WebSocket-Accept", accept_value(asked.get("Sec-WebSocket-Key"))}};
   if (!protocol.empty())
     out.add("Sec-WebSocket-Protocol", std::string{protocol});
-  return out;
-}
-
-std::string base64(std::string_view bytes) {
-  std::string out((bytes.size() + 2) / 3 * 4 + 1, '\0'); // and the end that OpenSSL writes
-  auto size = EVP_EncodeBlock(reinterpret_cast<unsigned char*>(out.data()),
-                              reinterpret_cast<const unsigned char*>(bytes.data()),
-                              static_cast<int>(bytes.size()));
-  out.resize(static_cast<std::size_t>(size));
   return out;
 }
 

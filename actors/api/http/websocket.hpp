@@ -30,7 +30,6 @@ enum class kind : std::uint8_t { more = 0, text = 1, binary = 2, close = 8, ping
 
 /// A whole message; a server's are not masked.
 std::string frame(kind what, std::string_view payload);
-std::string base64(std::string_view bytes);
 /// The last frame of a connection that ends in order.
 std::string farewell();
 

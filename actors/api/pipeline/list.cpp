@@ -6,44 +6,10 @@
 #include "actors/api/pipeline/definitions.hpp"
 #include "config/api/list_options.hpp"
 #include "config/api/peek.hpp"
+#include "config/pki/jwt.hpp"
 
 namespace troupe::pipeline {
 namespace {
-
-constexpr std::string_view base64_digits =
-  "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-
-std::string to_base64(std::string_view bytes) {
-  std::string out;
-  std::uint32_t held = 0;
-  int bits = 0;
-  for (char c : bytes) {
-    held = (held << 8) | static_cast<std::uint8_t>(c);
-    for (bits += 8; bits >= 6; bits -= 6)
-      out += base64_digits[(held >> (bits - 6)) & 0x3f];
-  }
-  if (bits > 0)
-    out += base64_digits[(held << (6 - bits)) & 0x3f];
-  return out;
-}
-
-std::optional<std::string> from_base64(std::string_view text) {
-  std::string out;
-  std::uint32_t held = 0;
-  int bits = 0;
-  for (char c : text) {
-    auto digit = base64_digits.find(c);
-    if (digit == base64_digits.npos)
-      return std::nullopt;
-    held = (held << 6) | static_cast<std::uint32_t>(digit);
-    bits += 6;
-    if (bits >= 8) {
-      bits -= 8;
-      out += static_cast<char>((held >> bits) & 0xff);
-    }
-  }
-  return out;
-}
 
 /// The token's own words for what is wrong with it.
 failure bad_token(std::string_view why) {
@@ -65,11 +31,11 @@ result<void> check_transform(const context& c, enum api::wanted::transform unfit
 std::string to_text(const list_token& t) {
   auto at = t.at == revision{} ? std::int64_t{-1} : static_cast<std::int64_t>(raw(t.at));
   json tree{{"v", "meta.k8s.io/v1"}, {"rv", at}, {"start", t.start}, {"seen", t.seen}};
-  return to_base64(tree.dump());
+  return pki::base64url(tree.dump());
 }
 
 result<list_token> parse_token(std::string_view text) {
-  auto bytes = from_base64(text);
+  auto bytes = pki::from_base64url(text);
   if (!bytes)
     return bad_token(": illegal base64 data");
   auto tree = json::parse(*bytes, nullptr, false);

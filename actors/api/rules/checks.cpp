@@ -39,14 +39,6 @@ void check_owners(const json& owners, const field_path& at, field_errors& out) {
 
 } // namespace
 
-const json& member(const json& tree, std::string_view key) {
-  static const json none;
-  if (!tree.is_object())
-    return none;
-  auto at = tree.find(key);
-  return at == tree.end() ? none : *at;
-}
-
 std::string text_of(const json& tree, std::string_view key) {
   const auto& m = member(tree, key);
   return m.is_string() ? m.get<std::string>() : std::string{};

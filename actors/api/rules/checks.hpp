@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/api/rules/errors.hpp"
+#include "config/codec/member.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -19,8 +20,7 @@ using form_check = std::string (*)(std::string_view);
 
 inline const field_path spec_path{"spec"};
 
-/// A member, or null when there is none.
-const json& member(const json& tree, std::string_view key);
+using codec::member;
 std::string text_of(const json& tree, std::string_view key);
 /// A number, or nothing when the member is absent.
 std::optional<std::int64_t> number_of(const json& tree, std::string_view key);

@@ -2,6 +2,7 @@
 
 #include "actors/api/rules/checks.hpp"
 #include "config/api/quantity.hpp"
+#include "config/codec/base64.hpp"
 
 #include <array>
 
@@ -18,21 +19,6 @@ json& spec_of(json& tree) {
   if (!spec.is_object())
     spec = json::object();
   return spec;
-}
-
-std::string to_base64(std::string_view bytes) {
-  constexpr std::string_view digits =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string out;
-  for (std::size_t i = 0; i < bytes.size(); i += 3) {
-    auto left = std::min<std::size_t>(3, bytes.size() - i);
-    std::uint32_t word = 0;
-    for (std::size_t b = 0; b < 3; ++b)
-      word = (word << 8) | (b < left ? static_cast<std::uint8_t>(bytes[i + b]) : 0);
-    for (std::size_t d = 0; d < 4; ++d)
-      out += d <= left ? digits[(word >> (18 - 6 * d)) & 0x3f] : '=';
-  }
-  return out;
 }
 
 /// Packets for a load balancer's address end on the nodes, unless it says otherwise.
@@ -143,7 +129,7 @@ void default_secret(json& tree) {
   if (plain->is_object())
     for (const auto& [key, value] : plain->items())
       if (value.is_string())
-        tree["data"][key] = to_base64(value.get_ref<const std::string&>());
+        tree["data"][key] = codec::to_base64(value.get_ref<const std::string&>());
   tree.erase("stringData");
 }
 

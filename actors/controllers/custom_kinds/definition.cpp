@@ -1,21 +1,18 @@
 #include "actors/controllers/custom_kinds/definition.hpp"
 
 #include "config/api/peek.hpp"
+#include "config/codec/member.hpp"
 
 #include <nlohmann/json.hpp>
 
 namespace troupe::custom_kinds {
 namespace {
 
+using codec::member;
 using nlohmann::json;
 
-const json& member_of(const json& of, const char* key) {
-  static const json none;
-  auto at = of.is_object() ? of.find(key) : of.end();
-  return of.is_object() && at != of.end() ? *at : none;
-}
 std::string word_of(const json& of, const char* key) {
-  const auto& at = member_of(of, key);
+  const auto& at = member(of, key);
   return at.is_string() ? at.get<std::string>() : std::string{};
 }
 
@@ -57,16 +54,16 @@ result<definition> definition::from(const api::object& o) {
   out.names = api::peek_raw(spec, {"names"}).value_or("{}");
   out.status = api::peek_raw(*o.body, {"status"}).value_or("");
   auto status = json::parse(out.status, nullptr, false);
-  const auto& accepted = member_of(status, "acceptedNames");
+  const auto& accepted = member(status, "acceptedNames");
   out.kind = word_of(accepted, "kind");
   out.list_kind = word_of(accepted, "listKind");
   out.plural = word_of(accepted, "plural");
   if (auto singular = word_of(accepted, "singular"); !singular.empty())
     out.others.push_back(std::move(singular));
-  for (const auto& s : member_of(accepted, "shortNames"))
+  for (const auto& s : member(accepted, "shortNames"))
     if (s.is_string())
       out.others.push_back(s.get<std::string>());
-  for (const auto& c : member_of(status, "conditions")) {
+  for (const auto& c : member(status, "conditions")) {
     auto type = word_of(c, "type");
     out.established |= type == "Established" && word_of(c, "status") == "True";
     out.refused |= type == "NamesAccepted" && word_of(c, "status") == "False";

@@ -1,6 +1,7 @@
 #include "actors/controllers/custom_kinds/plan.hpp"
 
 #include "actors/controllers/json.hpp"
+#include "config/codec/member.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -9,20 +10,16 @@
 namespace troupe::custom_kinds {
 namespace {
 
+using codec::member;
 using nlohmann::json;
 
-const json& part(const json& of, const char* key) {
-  static const json none;
-  auto at = of.is_object() ? of.find(key) : of.end();
-  return of.is_object() && at != of.end() ? *at : none;
-}
 std::string text(const json& of, const char* key) {
-  const auto& at = part(of, key);
+  const auto& at = member(of, key);
   return at.is_string() ? at.get<std::string>() : std::string{};
 }
 
 const json* condition(const json& status, const char* type) {
-  for (const auto& c : part(status, "conditions"))
+  for (const auto& c : member(status, "conditions"))
     if (text(c, "type") == type)
       return &c;
   return nullptr;
@@ -58,7 +55,7 @@ private:
   }
 
   void take_short_names() {
-    const auto& list = part(wanted_, "shortNames");
+    const auto& list = member(wanted_, "shortNames");
     for (const auto& s : list)
       if (auto name = s.get<std::string>(); others_.resources.contains(name))
         return refuse("ShortNamesConflict", name);
@@ -114,7 +111,7 @@ control::actions plan(const observed& o) {
     return {};
   auto wanted = json::parse(o.of.names, nullptr, false);
   auto status = json::parse(o.of.status.empty() ? "{}" : o.of.status, nullptr, false);
-  const auto& had = part(status, "acceptedNames");
+  const auto& had = member(status, "acceptedNames");
   acceptance names{wanted, had.is_object() ? had : json::object(), o.others};
   auto fine = !names.refused.has_value();
   auto established = o.of.established || fine;
@@ -129,10 +126,10 @@ control::actions plan(const observed& o) {
     conditions.push_back(settled(
       status, "Established", established, established ? "InitialNamesAccepted" : "NotAccepted",
       established ? "the initial names have been accepted" : "not all names are accepted", o.now));
-  for (const auto& c : part(status, "conditions"))
+  for (const auto& c : member(status, "conditions"))
     if (auto type = text(c, "type"); type != "NamesAccepted" && type != "Established")
       conditions.push_back(c);
-  if (names.accepted == had && conditions == part(status, "conditions"))
+  if (names.accepted == had && conditions == member(status, "conditions"))
     return {};
   json body{{"status",
              {{"acceptedNames", replacing(had, std::move(names.accepted))},

@@ -3,6 +3,7 @@
 #include "config/api/peek.hpp"
 #include "config/api/quantity.hpp"
 #include "config/codec/json.hpp"
+#include "config/codec/member.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -15,36 +16,25 @@ namespace {
 
 using json = nlohmann::json;
 
-const json& none() {
-  static const json null;
-  return null;
-}
-
-/// The member, or null where there is none.
-const json& at(const json& in, const char* key) {
-  if (!in.is_object())
-    return none();
-  auto found = in.find(key);
-  return found == in.end() ? none() : *found;
-}
+using codec::member;
 
 std::string text(const json& in, const char* key, std::string otherwise = {}) {
-  const auto& value = at(in, key);
+  const auto& value = member(in, key);
   return value.is_null() ? std::move(otherwise) : value.get<std::string>();
 }
 
 template <class T> T value(const json& in, const char* key, T otherwise) {
-  const auto& found = at(in, key);
+  const auto& found = member(in, key);
   return found.is_null() ? otherwise : found.get<T>();
 }
 
 template <class T> std::optional<T> maybe(const json& in, const char* key) {
-  const auto& found = at(in, key);
+  const auto& found = member(in, key);
   return found.is_null() ? std::nullopt : std::optional<T>(found.get<T>());
 }
 
 std::vector<std::string> texts(const json& in, const char* key) {
-  const auto& found = at(in, key);
+  const auto& found = member(in, key);
   return found.is_null() ? std::vector<std::string>() : found.get<std::vector<std::string>>();
 }
 
@@ -54,7 +44,7 @@ duration seconds(const json& in, const char* key, std::int64_t otherwise) {
 
 /// An IntOrString as text.
 std::string port_text(const json& in, const char* key) {
-  const auto& found = at(in, key);
+  const auto& found = member(in, key);
   return found.is_number() ? std::to_string(found.get<std::int64_t>())
          : found.is_null() ? std::string()
                            : found.get<std::string>();
@@ -62,14 +52,14 @@ std::string port_text(const json& in, const char* key) {
 
 template <class Read> auto each(const json& in, const char* key, Read read) {
   std::vector<decltype(read(in))> out;
-  for (const auto& one : at(in, key))
+  for (const auto& one : member(in, key))
     out.push_back(read(one));
   return out;
 }
 
 amounts read_amounts(const json& in) {
   auto of = [&](const char* key) {
-    const auto& found = at(in, key);
+    const auto& found = member(in, key);
     if (found.is_null())
       return api::quantity();
     auto parsed = api::quantity::parse(found.is_string() ? found.get<std::string>() : found.dump());
@@ -85,24 +75,24 @@ amounts read_amounts(const json& in) {
 
 env_var read_env(const json& in) {
   env_var out{text(in, "name"), text(in, "value")};
-  const auto& from = at(in, "valueFrom");
-  if (const auto& f = at(from, "fieldRef"); !f.is_null())
+  const auto& from = member(in, "valueFrom");
+  if (const auto& f = member(from, "fieldRef"); !f.is_null())
     out.value = from_field{text(f, "fieldPath")};
-  else if (const auto& r = at(from, "resourceFieldRef"); !r.is_null())
+  else if (const auto& r = member(from, "resourceFieldRef"); !r.is_null())
     out.value = from_resource{text(r, "containerName"), text(r, "resource"), text(r, "divisor")};
-  else if (const auto& c = at(from, "configMapKeyRef"); !c.is_null())
+  else if (const auto& c = member(from, "configMapKeyRef"); !c.is_null())
     out.value = from_key{false, text(c, "name"), text(c, "key"), value(c, "optional", false)};
-  else if (const auto& s = at(from, "secretKeyRef"); !s.is_null())
+  else if (const auto& s = member(from, "secretKeyRef"); !s.is_null())
     out.value = from_key{true, text(s, "name"), text(s, "key"), value(s, "optional", false)};
-  else if (const auto& file = at(from, "fileKeyRef"); !file.is_null())
+  else if (const auto& file = member(from, "fileKeyRef"); !file.is_null())
     out.value = from_file{text(file, "volumeName"), text(file, "path"), text(file, "key"),
                           value(file, "optional", false)};
   return out;
 }
 
 env_source read_env_source(const json& in) {
-  auto secret = !at(in, "secretRef").is_null();
-  const auto& ref = at(in, secret ? "secretRef" : "configMapRef");
+  auto secret = !member(in, "secretRef").is_null();
+  const auto& ref = member(in, secret ? "secretRef" : "configMapRef");
   return {secret, text(ref, "name"), text(in, "prefix"), value(ref, "optional", false)};
 }
 
@@ -124,11 +114,11 @@ security_context read_security(const json& in) {
   out.privileged = value(in, "privileged", false);
   out.read_only_root = value(in, "readOnlyRootFilesystem", false);
   out.unmasked_proc = text(in, "procMount") == "Unmasked";
-  out.add = texts(at(in, "capabilities"), "add");
-  out.drop = texts(at(in, "capabilities"), "drop");
-  out.seccomp = read_profile(at(in, "seccompProfile"));
-  out.apparmor = read_profile(at(in, "appArmorProfile"));
-  const auto& se_linux = at(in, "seLinuxOptions");
+  out.add = texts(member(in, "capabilities"), "add");
+  out.drop = texts(member(in, "capabilities"), "drop");
+  out.seccomp = read_profile(member(in, "seccompProfile"));
+  out.apparmor = read_profile(member(in, "appArmorProfile"));
+  const auto& se_linux = member(in, "seLinuxOptions");
   out.se_linux = {text(se_linux, "user"), text(se_linux, "role"), text(se_linux, "type"),
                   text(se_linux, "level")};
   return out;
@@ -145,23 +135,23 @@ volume_mount read_mount(const json& in) {
 }
 
 std::optional<action> read_action(const json& in) {
-  if (const auto& e = at(in, "exec"); !e.is_null())
+  if (const auto& e = member(in, "exec"); !e.is_null())
     return exec_action{texts(e, "command")};
-  if (const auto& h = at(in, "httpGet"); !h.is_null()) {
+  if (const auto& h = member(in, "httpGet"); !h.is_null()) {
     http_action out;
     out.path = text(h, "path", "/");
     out.port = port_text(h, "port");
     out.host = text(h, "host");
     out.scheme = text(h, "scheme", "HTTP");
-    for (const auto& header : at(h, "httpHeaders"))
+    for (const auto& header : member(h, "httpHeaders"))
       out.headers.emplace_back(text(header, "name"), text(header, "value"));
     return out;
   }
-  if (const auto& t = at(in, "tcpSocket"); !t.is_null())
+  if (const auto& t = member(in, "tcpSocket"); !t.is_null())
     return tcp_action{port_text(t, "port"), text(t, "host")};
-  if (const auto& g = at(in, "grpc"); !g.is_null())
+  if (const auto& g = member(in, "grpc"); !g.is_null())
     return grpc_action{value(g, "port", 0), text(g, "service")};
-  if (const auto& s = at(in, "sleep"); !s.is_null())
+  if (const auto& s = member(in, "sleep"); !s.is_null())
     return sleep_action{value<std::int64_t>(s, "seconds", 0)};
   return std::nullopt;
 }
@@ -191,13 +181,13 @@ std::optional<restart_policy> read_restart(const json& in) {
 }
 
 restart_rule read_rule(const json& in) {
-  const auto& codes = at(in, "exitCodes");
+  const auto& codes = member(in, "exitCodes");
   return {text(in, "action") == "RestartAllContainers", text(codes, "operator") != "NotIn",
           value(codes, "values", std::vector<std::int32_t>())};
 }
 
 bool restarts_for(const json& in, std::string_view resource) {
-  const auto& all = at(in, "resizePolicy");
+  const auto& all = member(in, "resizePolicy");
   return std::any_of(all.begin(), all.end(), [&](const json& one) {
     return text(one, "resourceName") == resource
            && text(one, "restartPolicy") == "RestartContainer";
@@ -239,10 +229,10 @@ container read_container(const json& in) {
   out.env = each(in, "env", read_env);
   out.env_from = each(in, "envFrom", read_env_source);
   out.ports = each(in, "ports", read_port);
-  out.requests = read_amounts(at(at(in, "resources"), "requests"));
-  out.limits = read_amounts(at(at(in, "resources"), "limits"));
+  out.requests = read_amounts(member(member(in, "resources"), "requests"));
+  out.limits = read_amounts(member(member(in, "resources"), "limits"));
   out.mounts = each(in, "volumeMounts", read_mount);
-  out.security = read_security(at(in, "securityContext"));
+  out.security = read_security(member(in, "securityContext"));
   out.input = value(in, "stdin", false);
   out.input_once = value(in, "stdinOnce", false);
   out.tty = value(in, "tty", false);
@@ -250,11 +240,11 @@ container read_container(const json& in) {
   out.restart_rules = each(in, "restartPolicyRules", read_rule);
   out.restarts_for_cpu = restarts_for(in, "cpu");
   out.restarts_for_memory = restarts_for(in, "memory");
-  out.liveness = read_probe(at(in, "livenessProbe"));
-  out.readiness = read_probe(at(in, "readinessProbe"));
-  out.startup = read_probe(at(in, "startupProbe"));
-  out.post_start = read_action(at(at(in, "lifecycle"), "postStart"));
-  out.pre_stop = read_action(at(at(in, "lifecycle"), "preStop"));
+  out.liveness = read_probe(member(in, "livenessProbe"));
+  out.readiness = read_probe(member(in, "readinessProbe"));
+  out.startup = read_probe(member(in, "startupProbe"));
+  out.post_start = read_action(member(member(in, "lifecycle"), "postStart"));
+  out.pre_stop = read_action(member(member(in, "lifecycle"), "preStop"));
   out.target = text(in, "targetContainerName");
   out.termination_message_path = text(in, "terminationMessagePath", "/dev/termination-log");
   out.fallback_to_logs = text(in, "terminationMessagePolicy") == "FallbackToLogsOnError";
@@ -289,7 +279,7 @@ volume read_volume(const json& in) {
 
 void read_dns(const json& spec, pod& out) {
   out.dns_policy = text(spec, "dnsPolicy", "ClusterFirst");
-  const auto& config = at(spec, "dnsConfig");
+  const auto& config = member(spec, "dnsConfig");
   out.dns_servers = texts(config, "nameservers");
   out.dns_searches = texts(config, "searches");
   out.dns_options = each(config, "options", [](const json& in) {
@@ -299,11 +289,11 @@ void read_dns(const json& spec, pod& out) {
 
 void read_pod_security(const json& in, pod& out) {
   out.security = read_security(in);
-  for (const auto& group : at(in, "supplementalGroups"))
+  for (const auto& group : member(in, "supplementalGroups"))
     out.supplemental_groups.push_back(group.get<std::int64_t>());
   out.fs_group = maybe<std::int64_t>(in, "fsGroup");
   out.only_these_groups = text(in, "supplementalGroupsPolicy") == "Strict";
-  for (const auto& sysctl : at(in, "sysctls"))
+  for (const auto& sysctl : member(in, "sysctls"))
     out.sysctls.emplace_back(text(sysctl, "name"), text(sysctl, "value"));
 }
 
@@ -312,7 +302,7 @@ void read_placement(const json& spec, pod& out) {
     return toleration{text(in, "key"), text(in, "operator", "Equal"), text(in, "value"),
                       text(in, "effect")};
   });
-  for (const auto& [key, wanted] : at(spec, "nodeSelector").items())
+  for (const auto& [key, wanted] : member(spec, "nodeSelector").items())
     out.node_selector.emplace_back(key, wanted.get<std::string>());
   out.priority = value<std::int64_t>(spec, "priority", 0);
 }
@@ -346,11 +336,11 @@ void read_spec(const json& spec, pod& out) {
     each(spec, "readinessGates", [](const json& in) { return text(in, "conditionType"); });
   out.pull_secrets =
     each(spec, "imagePullSecrets", [](const json& in) { return text(in, "name"); });
-  out.requests = read_amounts(at(at(spec, "resources"), "requests"));
-  out.limits = read_amounts(at(at(spec, "resources"), "limits"));
-  out.overhead = read_amounts(at(spec, "overhead"));
+  out.requests = read_amounts(member(member(spec, "resources"), "requests"));
+  out.limits = read_amounts(member(member(spec, "resources"), "limits"));
+  out.overhead = read_amounts(member(spec, "overhead"));
   read_dns(spec, out);
-  read_pod_security(at(spec, "securityContext"), out);
+  read_pod_security(member(spec, "securityContext"), out);
   read_placement(spec, out);
 }
 
@@ -387,18 +377,18 @@ pod as_allocated(pod p, const api::object& of) {
     to.memory_bytes = from.memory_bytes;
   };
   auto take_all = [&](const char* list, std::vector<container>& all) {
-    for (const auto& one : at(status, list))
+    for (const auto& one : member(status, list))
       for (auto& c : all)
         if (one.contains("resources") && text(one, "name") == c.name) {
-          take(at(one, "allocatedResources"), c.requests);
-          take(at(at(one, "resources"), "limits"), c.limits);
+          take(member(one, "allocatedResources"), c.requests);
+          take(member(member(one, "resources"), "limits"), c.limits);
         }
   };
   take_all("initContainerStatuses", p.init);
   take_all("containerStatuses", p.containers);
-  if (const auto& own = at(status, "resources"); !own.is_null()) {
-    take(at(own, "requests"), p.requests);
-    take(at(own, "limits"), p.limits);
+  if (const auto& own = member(status, "resources"); !own.is_null()) {
+    take(member(own, "requests"), p.requests);
+    take(member(own, "limits"), p.limits);
   }
   return p;
 }

@@ -1,5 +1,7 @@
 #include "actors/chaos/observers/data/config_maps.hpp"
 
+#include "config/codec/member.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -13,12 +15,7 @@ using nlohmann::json;
 
 json tree_of(std::string_view text) { return json::parse(text, nullptr, false); }
 
-/// Null where there is none.
-const json& member(const json& tree, const char* key) {
-  static const json none;
-  const auto found = tree.find(key);
-  return found == tree.end() ? none : *found;
-}
+using codec::member;
 
 std::string_view string_in(const json& tree, const char* key) {
   const auto* text = member(tree, key).get_ptr<const std::string*>();
