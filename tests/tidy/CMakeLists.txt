@@ -1,1 +1,3 @@
-troupe_test(tidy SOURCES tidy_test.cpp settings_test.cpp pages_test.cpp source_tree.cpp USES config_settings)
+troupe_test(tidy
+  SOURCES tidy_test.cpp structure_test.cpp settings_test.cpp pages_test.cpp source_tree.cpp
+  USES config_settings)
