@@ -22,9 +22,10 @@ std::string binary_text(std::int64_t bytes) {
 json resource_list(const amounts& a, std::uint32_t pods) {
   auto cpu = a.cpu_milli % 1000 == 0 ? std::to_string(a.cpu_milli / 1000)
                                      : std::to_string(a.cpu_milli) + "m";
+  // In the form that the API stores, or each look at the status would find it changed.
   json out{{"cpu", cpu},
-           {"memory", std::to_string(a.memory_bytes / 1024) + "Ki"},
-           {"ephemeral-storage", std::to_string(a.ephemeral_bytes / 1024) + "Ki"},
+           {"memory", binary_text(a.memory_bytes / 1024 * 1024)},
+           {"ephemeral-storage", binary_text(a.ephemeral_bytes / 1024 * 1024)},
            {"pods", std::to_string(pods)}};
   for (const auto& [pages, bytes] : a.others)
     out[pages] = binary_text(bytes);

@@ -66,6 +66,7 @@ result<sample> sample_of(const wishes& w, const std::string& axis, std::size_t t
   if (axis == "pods") {
     of.pods = w.size * times;
     of.nodes = 5;
+    of.legacy_endpoints = false;
   } else if (axis == "nodes") {
     of.nodes = w.size / 30 * times;
     of.served = false;

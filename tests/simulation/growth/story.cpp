@@ -95,19 +95,22 @@ options one_sound_master() {
           .compact_after = 1h};
 }
 
-master_rewiring counted_master(ledger& book) {
-  return {.tree = [&book](const kernel::process_ptr& process, const program::master_wires& wires,
+master_rewiring counted_master(ledger& book, const shape& of) {
+  master_rewiring out{.tree = [&book](const kernel::process_ptr& process, const program::master_wires& wires,
                           const master_rewiring::tree_maker& make) {
     book.watch(process);
     return make(wires);
   }};
+  if (!of.legacy_endpoints)
+    out.controllers.emplace_back("-endpoints");
+  return out;
 }
 
 class story_run {
 public:
   explicit story_run(const shape& of)
       : of_(of)
-      , c_(one_sound_master(), seen_, whole_program({}, counted_master(book_)))
+      , c_(one_sound_master(), seen_, whole_program({}, counted_master(book_, of)))
       , nodes_(c_, of.nodes, counted_node(book_), whole_node(c_.world, book_, of.plant)) {
     // Watches get bookmarks at a fixed rate while anything is written. With a write each second,
     // as in a real cluster, they belong to the idle minute and not to the changes.
@@ -238,12 +241,17 @@ private:
     measure("node", true, labels);
   }
 
-  /// Its first minute. Each new pod is one change.
+  /// A minute of it, after the first pod went: then the old ReplicaSet has ranked its pods, which it
+  /// does once for an eighth of them. Each new pod is one change.
   result<void> roll_out() {
-    measure("rollout", false,
-            {request_of(api::verb::patch, "deployments", "web",
-                        R"({"spec": {"template": {"metadata": {"labels": {"round": "2"}}}}})")});
-    auto steps = phases_.back().changes = status_of("deployments", "web", "updatedReplicas");
+    CHECK_RETURN(
+      call(request_of(api::verb::patch, "deployments", "web",
+                      R"({"spec": {"template": {"metadata": {"labels": {"round": "2"}}}}})")));
+    c_.world.advance(2 * between_changes);
+    auto before = status_of("deployments", "web", "updatedReplicas");
+    measure("rollout", false, {});
+    auto steps = phases_.back().changes =
+      status_of("deployments", "web", "updatedReplicas") - before;
     if (steps < 5 || steps > 15)
       return failure{.reason = reason::internal,
                      .message = "the rollout made " + std::to_string(steps)

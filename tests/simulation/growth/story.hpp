@@ -11,6 +11,7 @@ struct shape {
   std::size_t nodes = 3; // at least 3
   std::size_t services = 20;
   bool served = true; // a Service selects those pods, so their changes reach every node
+  bool legacy_endpoints = true; // one object lists all pods of a Service, up to 1,000
   bool plant = false; // see node_parts.hpp
 };
 

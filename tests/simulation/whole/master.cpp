@@ -76,7 +76,9 @@ kernel::tree whole_master::tree(const cluster& of, const life_ptr& some, const m
                                  .edge = {},
                                  .scope = {{.name = "probe", .spawn = probe}},
                                  .tuning = tuning,
-                                 .tokens = tokens_});
+                                 .tokens = tokens_,
+                                 .controllers =
+                                   control::selection::from(changes_.controllers).value()});
   };
   auto out = changes_.tree ? changes_.tree(l->process, wires, make) : make(wires);
   program::offer_portals(*l->links, wires);

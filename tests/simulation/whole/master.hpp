@@ -29,6 +29,7 @@ struct master_rewiring {
   std::function<kernel::tree(const kernel::process_ptr&, const program::master_wires&,
                              const tree_maker& make)>
     tree{};
+  std::vector<std::string> controllers{"*"}; // as the setting
 };
 
 std::unique_ptr<master_program> whole_program(node_clocks clocks, master_rewiring changes = {});

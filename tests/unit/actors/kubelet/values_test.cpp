@@ -238,6 +238,7 @@ TEST_CASE("node: not Ready says why, and only turns change the status") {
   auto second = node_status(settings, reading, first, epoch + 1s);
   CHECK(condition(second, "Ready") == "True");
   CHECK(differs(first, second));
+  CHECK(second["capacity"]["memory"] == "4Gi"); // as the API stores it
   auto third = node_status(settings, reading, second, epoch + 1h);
   CHECK_FALSE(differs(second, third));
   auto stored = second;
