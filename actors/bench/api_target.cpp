@@ -7,6 +7,7 @@ namespace troupe::bench {
 namespace {
 
 constexpr duration api_deadline = 30s;
+constexpr std::size_t largest_answer = 512U << 20; // a list of 50,000 nodes fits
 
 /// Letters and digits: they stand in JSON as they are.
 const std::string& pool() {
@@ -48,21 +49,27 @@ http::request request_of(std::string target, std::string body) {
   return out;
 }
 
-result<std::unique_ptr<api_target>> api_target::reach(const troupe_members& of) {
+result<std::unique_ptr<api_target>> api_target::reach(const control_plane& of,
+                                                      std::size_t connections) {
   OR_RETURN(auto tls, tls_to(of.common, of.admin));
   std::unique_ptr<api_target> out{new api_target};
   out->threads_ = std::make_shared<io::threads>(1);
-  for (const auto& m : of.common.all)
+  for (auto port : of.api_ports)
     out->masters_.push_back(std::make_unique<http::client>(
-      http::client_settings{.host = "127.0.0.1", .port = m.client_port}, tls, out->threads_));
+      http::client_settings{.host = "127.0.0.1",
+                            .port = port,
+                            .max_connections = connections,
+                            .max_answer = largest_answer},
+      tls, out->threads_));
   return out;
 }
 
-void api_target::send(std::size_t turn, http::request what, int code, finish to) {
-  masters_[turn % masters_.size()]->send(
+void api_target::send(std::size_t turn, http::request what, int code, finish to, int or_code) {
+  ++under_way_;
+  master(turn).send(
     std::move(what), api_deadline,
-    [this, code, to = std::move(to)](const result<http::response>& r) {
-      bool good = r.has_value() && r->code == code;
+    [this, code, or_code, to = std::move(to)](const result<http::response>& r) {
+      bool good = r.has_value() && (r->code == code || r->code == or_code);
       if (!good) {
         std::lock_guard lock{mutex_};
         refusal_ =
@@ -70,6 +77,7 @@ void api_target::send(std::size_t turn, http::request what, int code, finish to)
             : r.error().message;
       }
       to(good);
+      --under_way_;
     });
 }
 

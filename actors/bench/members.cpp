@@ -96,11 +96,8 @@ settings::master settings_of(const std::vector<member>& all, const member& of,
 }
 
 result<void> check_etcd_is_there() {
-  const char* path = std::getenv("PATH");
-  std::istringstream folders{path ? path : "/usr/bin"};
-  for (std::string folder; std::getline(folders, folder, ':');)
-    if (access((folder + "/etcd").c_str(), X_OK) == 0)
-      return {};
+  if (!find_program("etcd", program_folders()).empty())
+    return {};
   return failure{.reason = reason::not_found,
                  .message = "start etcd: there is no program 'etcd' in the PATH; install "
                             "etcd-server (scripts/install-packages does)"};
@@ -160,6 +157,12 @@ std::vector<pid_t> members::pids() const {
   return out;
 }
 
+result<void> members::add(const member& one, std::vector<std::string> command) {
+  CHECK_RETURN(start_one(*this, one.name, std::move(command)));
+  all.push_back(one);
+  return {};
+}
+
 result<void> members::check_running() {
   for (std::size_t i = 0; i < processes.size(); ++i)
     if (auto status = processes[i].wait(0ns))
@@ -181,6 +184,19 @@ result<std::chrono::steady_clock::time_point> members::restart(std::size_t which
             runtime::process::start(commands.at(which), log_of(directory, all.at(which).name)));
   old = std::move(started);
   return now;
+}
+
+std::string program_folders() {
+  const char* path = std::getenv("PATH");
+  return path ? path : "/usr/bin";
+}
+
+std::string find_program(const std::string& name, const std::string& folders) {
+  std::istringstream each{folders};
+  for (std::string folder; std::getline(each, folder, ':');)
+    if (auto path = fs::path{folder} / name; !folder.empty() && access(path.c_str(), X_OK) == 0)
+      return path;
+  return {};
 }
 
 std::string local_url(std::uint16_t port) {
@@ -209,8 +225,8 @@ result<pki::tls_context> tls_to(const members& servers, const pki::credential& w
                                    .check = pki::peer_check::required});
 }
 
-result<troupe_members> start_troupe(const std::string& program, const std::string& directory,
-                                    instant now) {
+result<control_plane> start_troupe(const std::string& program, const std::string& directory,
+                                   instant now, node_kind nodes) {
   OR_RETURN(auto all, plan_members("master-"));
   pki::cluster_plan plan;
   for (const auto& m : all)
@@ -218,7 +234,7 @@ result<troupe_members> start_troupe(const std::string& program, const std::strin
   OR_RETURN(auto made, pki::make_cluster(plan, now));
   OR_RETURN(auto client, made.shared.ca.issue(pki::master_subject(client_name), now));
   OR_RETURN(auto reader, made.shared.ca.issue(pki::master_subject(reader_name), now));
-  troupe_members out{.common = {.system = "troupe",
+  control_plane out{.common = {.system = "troupe",
                                 .all = all,
                                 .processes = {},
                                 .commands = {},
@@ -226,9 +242,15 @@ result<troupe_members> start_troupe(const std::string& program, const std::strin
                                 .ca_pem = made.shared.ca.cert().to_pem(),
                                 .client = {client_name, client},
                                 .reader = {reader_name, reader}},
-                     .admin = made.admin};
+                     .admin = made.admin,
+                     .api_ports = {}};
   for (const auto& m : all) {
     auto with = settings_of(all, m, directory);
+    if (nodes == node_kind::objects_only) {
+      with.node_monitor_grace = 24h;
+      with.allocate_node_cidrs = false;
+    }
+    out.api_ports.push_back(m.client_port);
     auto pki_dir = with.data_dir + "/pki";
     auto config = with.data_dir + "/config.yaml";
     CHECK_RETURN(make_directory(pki_dir));
@@ -245,8 +267,10 @@ result<troupe_members> start_troupe(const std::string& program, const std::strin
   return out;
 }
 
-result<members> start_etcd(const std::string& directory, instant now) {
-  CHECK_RETURN(check_etcd_is_there());
+result<members> start_etcd(const std::string& directory, instant now, const std::string& program) {
+  if (program.empty()) {
+    CHECK_RETURN(check_etcd_is_there());
+  }
   OR_RETURN(auto all, plan_members("etcd-"));
   OR_RETURN(auto ca, pki::authority::generate("bench", now));
   OR_RETURN(auto serving, ca.issue({.who = {.name = "etcd", .groups = {}},
@@ -272,7 +296,10 @@ result<members> start_etcd(const std::string& directory, instant now) {
   CHECK_RETURN(pki::write_file(directory + "/pki/ca.crt", out.ca_pem, pki::secrecy::open));
   CHECK_RETURN(pki::save(serving, directory + "/pki", "etcd"));
   for (const auto& m : all) {
-    CHECK_RETURN(start_one(out, m.name, etcd_command(all, m, directory)));
+    auto command = etcd_command(all, m, directory);
+    if (!program.empty())
+      command.front() = program;
+    CHECK_RETURN(start_one(out, m.name, std::move(command)));
   }
   return out;
 }

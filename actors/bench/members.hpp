@@ -47,7 +47,7 @@ struct caller {
 
 /// Started; whether they answer yet is for the caller to find out.
 struct members {
-  std::string system; // "troupe", "etcd"
+  std::string system; // "troupe", "etcd", "kubernetes"
   std::vector<member> all;
   std::vector<runtime::process> processes;        // in the order of `all`
   std::vector<std::vector<std::string>> commands; // that started them
@@ -57,22 +57,35 @@ struct members {
   caller reader; // another: what it gets, and how long it chews on that, is not in the client's way
 
   std::vector<pid_t> pids() const;
+  /// Starts one more.
+  result<void> add(const member& one, std::vector<std::string> command);
   /// Fails with the end of its log when one has ended.
   result<void> check_running();
   /// Kills one (-9), waits for its end and starts it anew: the moment before that start.
   result<std::chrono::steady_clock::time_point> restart(std::size_t which);
 };
 
-struct troupe_members {
+/// The names of the members of master N end with "-N", from 1.
+struct control_plane {
   members common;
-  pki::credential admin; // of the API
+  pki::credential admin;                // of the API
+  std::vector<std::uint16_t> api_ports; // of each master
 };
 
+/// With `objects_only`, a Node that no kubelet speaks for stays Ready, and gets no subnet.
+enum class node_kind : std::uint8_t { real, objects_only };
+
 /// `program`: path of `troupe`. `directory` exists.
-result<troupe_members> start_troupe(const std::string& program, const std::string& directory,
-                                    instant now);
-/// Needs `etcd` in the PATH.
-result<members> start_etcd(const std::string& directory, instant now);
+result<control_plane> start_troupe(const std::string& program, const std::string& directory,
+                                   instant now, node_kind nodes = node_kind::real);
+/// Its authority is in `directory`/pki/ca.crt. Without `program` it needs `etcd` in the PATH.
+result<members> start_etcd(const std::string& directory, instant now,
+                           const std::string& program = {});
+
+/// The path of a program in the first of `folders` (parted by ':') that has it; empty: none has.
+std::string find_program(const std::string& name, const std::string& folders);
+/// The folders of the PATH.
+std::string program_folders();
 
 /// https://127.0.0.1:PORT
 std::string local_url(std::uint16_t port);

@@ -41,6 +41,10 @@ nlohmann::ordered_json tree_of(const row& r) {
                                 {"client_cpu_s", rounded(r.client_cpu_s)},
                                 {"seconds", rounded(r.seconds)},
                                 {"errors", r.errors}};
+  if (!r.version.empty())
+    out["version"] = r.version;
+  if (r.bench == "cluster")
+    out["cut_off"] = r.cut_off;
   out["runs"] = nlohmann::ordered_json::array();
   for (auto ops : r.runs)
     out["runs"].push_back(rounded(ops));
@@ -108,10 +112,12 @@ row median_of(const std::vector<row>& of) {
     out.more[i].second = median(std::move(values));
   }
   out.errors = 0;
+  out.cut_off = 0;
   out.runs.clear();
   for (const auto& r : of) {
     out.max_ms = std::max(out.max_ms, r.max_ms);
     out.errors += r.errors;
+    out.cut_off += r.cut_off;
     out.runs.push_back(r.ops_per_s);
   }
   return out;

@@ -17,10 +17,16 @@ namespace troupe::bench {
 /// HTTPS to each master, as the administrator; `turn` mod 3 is the master (see store_target).
 class api_target {
 public:
-  static result<std::unique_ptr<api_target>> reach(const troupe_members& of);
+  /// `connections`: to each master at most; further requests wait for one.
+  static result<std::unique_ptr<api_target>> reach(const control_plane& of,
+                                                   std::size_t connections = 256);
 
-  /// Good: the answer has `code`.
-  void send(std::size_t turn, http::request what, int code, finish to);
+  /// Good: the answer has `code`, or `or_code`.
+  void send(std::size_t turn, http::request what, int code, finish to, int or_code = 0);
+  /// How many calls of send() have not finished.
+  std::size_t under_way() const { return under_way_; }
+  /// For streams, and for answers that are read.
+  http::client& master(std::size_t turn) { return *masters_[turn % masters_.size()]; }
   /// What the last answer with another code said.
   std::string last_refusal() const;
 
@@ -29,6 +35,7 @@ private:
   std::shared_ptr<io::threads> threads_;
   mutable std::mutex mutex_;
   std::string refusal_;
+  std::atomic<std::size_t> under_way_{0};
   std::vector<std::unique_ptr<http::client>> masters_; // first to go: they call back
 };
 
@@ -96,7 +103,7 @@ private:
   patience& waiting_;
   std::string bench_;
   std::optional<scratch> directory_; // destroyed last
-  std::optional<troupe_members> troupe_;
+  std::optional<control_plane> troupe_;
   std::optional<members> etcd_;
   std::unique_ptr<store_target> troupe_store_;
   std::unique_ptr<store_target> etcd_store_;

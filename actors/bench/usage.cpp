@@ -1,7 +1,7 @@
 #include "actors/bench/usage.hpp"
 
+#include <ctime>
 #include <fstream>
-#include <sstream>
 #include <string>
 #include <unistd.h>
 
@@ -16,22 +16,11 @@ failure gone(pid_t of) {
 } // namespace
 
 result<double> cpu_seconds(pid_t of) {
-  std::ifstream in{"/proc/" + std::to_string(of) + "/stat"};
-  std::string text;
-  if (!std::getline(in, text))
+  clockid_t its_clock{};
+  timespec used{};
+  if (of <= 0 || clock_getcpuclockid(of, &its_clock) != 0 || clock_gettime(its_clock, &used) != 0)
     return gone(of);
-  auto name_ends = text.rfind(')'); // the name may hold anything
-  if (name_ends == std::string::npos)
-    return gone(of);
-  std::istringstream rest{text.substr(name_ends + 2)};
-  std::string skipped;
-  for (int field = 3; field < 14; ++field)
-    rest >> skipped;
-  std::uint64_t user = 0;
-  std::uint64_t system = 0;
-  if (!(rest >> user >> system))
-    return gone(of);
-  return static_cast<double>(user + system) / static_cast<double>(sysconf(_SC_CLK_TCK));
+  return static_cast<double>(used.tv_sec) + static_cast<double>(used.tv_nsec) / 1e9;
 }
 
 result<memory> memory_of(pid_t of) {

@@ -1,4 +1,4 @@
-// What processes have used, as the kernel says (/proc).
+// What processes have used, as the kernel says.
 #pragma once
 
 #include "config/base/result.hpp"
@@ -8,7 +8,7 @@
 
 namespace troupe::bench {
 
-/// CPU seconds, user and system, of all its threads so far; in steps of 10 ms.
+/// CPU seconds, user and system, of all its threads so far.
 result<double> cpu_seconds(pid_t of);
 
 struct memory {

@@ -79,7 +79,7 @@ inline constexpr subcommand subcommands[] = {
   {"trace", trace_command, "the messages between actors, of one object or all"},
   {"why", why_command,
    "why an object is as it is: a pod pending, a Service without endpoints, a field's value"},
-  {"bench", bench_command, "measure the store, the API or watches, with fresh servers of its own"},
+  {"bench", bench_command, "measure the store, the API, watches or a cluster, on fresh servers"},
   {"balancer", balancer_command, ""},
   {"enter", enter_command, ""},
 };
