@@ -1,4 +1,4 @@
-set(api_sources json_text.cpp peek.cpp quantity.cpp request.cpp selector.cpp field_selector.cpp list_options.cpp
+set(api_sources json_text.cpp tree.cpp peek.cpp quantity.cpp request.cpp selector.cpp field_selector.cpp list_options.cpp
                 field_manager.cpp cluster_addresses.cpp indexes.cpp)
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/object.cpp)
   list(APPEND api_sources object.cpp time.cpp)

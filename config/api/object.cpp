@@ -3,6 +3,7 @@
 
 #include "config/api/json_text.hpp"
 #include "config/api/peek.hpp"
+#include "config/api/tree.hpp"
 #include "config/base/effort.hpp"
 
 #include <nlohmann/json.hpp>
@@ -149,8 +150,8 @@ void append_member(std::string& out, std::string_view key, const json& value) {
 /// Also when it is not there.
 void append_head(std::string& out, std::string_view key, const json& tree) {
   append_key(out, key);
-  auto at = tree.find(key);
-  at == tree.end() ? append_text(out, {}) : append_tree(out, *at);
+  const auto* at = member_at(tree, key);
+  at == nullptr ? append_text(out, {}) : append_tree(out, *at);
 }
 
 } // namespace
@@ -186,15 +187,15 @@ std::string encode(const json& tree, std::string_view managed_fields) {
   append_head(out, "apiVersion", tree);
   append_head(out, "kind", tree);
   out += metadata_key;
-  if (auto meta = tree.find("metadata"); meta != tree.end() && meta->is_object())
-    for (const auto& [key, value] : meta->items())
-      if (key != "resourceVersion" && key != "managedFields")
+  if (const auto* meta = member_at(tree, "metadata"))
+    for (const auto& [name, value] : members_of(*meta))
+      if (const std::string_view key = name; key != "resourceVersion" && key != "managedFields")
         append_member(out, key, value);
   if (!managed_fields.empty())
     out.append(out.back() == '{' ? "" : ",").append(managed_key).append(managed_fields);
   out += '}';
-  for (const auto& [key, value] : tree.items())
-    if (key != "apiVersion" && key != "kind" && key != "metadata")
+  for (const auto& [name, value] : members_of(tree))
+    if (const std::string_view key = name; key != "apiVersion" && key != "kind" && key != "metadata")
       append_member(out, key, value);
   out += '}';
   return out;

@@ -18,50 +18,71 @@ namespace {
 /// Makes a tree of a valid document and notes the keys that stand twice.
 class builder {
 public:
-  explicit builder(std::vector<std::string>* duplicates) : duplicates_(duplicates) {}
+  explicit builder(std::vector<std::string>* duplicates)
+      : duplicates_(duplicates), notes_(duplicates != nullptr) {}
 
   json value(dom::element from) {
-    switch (from.type()) {
-    case dom::element_type::OBJECT: return object(from.get_object().value_unsafe());
-    case dom::element_type::ARRAY: return array(from.get_array().value_unsafe());
-    case dom::element_type::STRING: return std::string(from.get_string().value_unsafe());
-    case dom::element_type::INT64: return from.get_int64().value_unsafe();
-    case dom::element_type::UINT64: return from.get_uint64().value_unsafe();
-    case dom::element_type::DOUBLE: return from.get_double().value_unsafe();
-    case dom::element_type::BOOL: return from.get_bool().value_unsafe();
-    case dom::element_type::NULL_VALUE: return nullptr;
-    }
-    return nullptr;
+    json out;
+    make(from, [&](auto start) -> json& { return out = json(start); });
+    return out;
   }
 
 private:
-  json object(dom::object from) {
-    auto out = json::object();
-    auto& members = out.get_ref<json::object_t&>();
-    for (auto [key, part] : from) {
-      duplicates_.enter(key);
-      auto [at, fresh] = members.insert_or_assign(std::string(key), value(part));
-      (void)at;
-      if (!fresh)
-        duplicates_.note();
-      duplicates_.leave();
+  /// `place` constructs a value where it is to stay, and gives it: to move one costs as much again.
+  template <class Place> void make(dom::element from, Place place) {
+    switch (from.type()) {
+    case dom::element_type::OBJECT:
+      fill(*place(json::value_t::object).template get_ptr<json::object_t*>(),
+           from.get_object().value_unsafe());
+      break;
+    case dom::element_type::ARRAY:
+      fill(*place(json::value_t::array).template get_ptr<json::array_t*>(),
+           from.get_array().value_unsafe());
+      break;
+    case dom::element_type::STRING:
+      place(json::value_t::string)
+        .template get_ptr<std::string*>()
+        ->append(from.get_string().value_unsafe());
+      break;
+    case dom::element_type::INT64: place(from.get_int64().value_unsafe()); break;
+    case dom::element_type::UINT64: place(from.get_uint64().value_unsafe()); break;
+    case dom::element_type::DOUBLE: place(from.get_double().value_unsafe()); break;
+    case dom::element_type::BOOL: place(from.get_bool().value_unsafe()); break;
+    case dom::element_type::NULL_VALUE: place(json::value_t::null); break;
     }
-    return out;
   }
 
-  json array(dom::array from) {
-    auto out = json::array();
-    auto& parts = out.get_ref<json::array_t&>();
+  void fill(json::object_t& members, dom::object from) {
+    for (auto member : from) {
+      auto twice = false;
+      if (notes_)
+        duplicates_.enter(member.key);
+      make(member.value, [&](auto start) -> json& {
+        auto had = members.size(); // stored keys are sorted, so the end is most often the place
+        auto& made = members.emplace_hint(members.end(), member.key, start)->second;
+        twice = members.size() == had;
+        return twice ? made = json(start) : made;
+      });
+      if (twice)
+        duplicates_.note();
+      if (notes_)
+        duplicates_.leave();
+    }
+  }
+
+  void fill(json::array_t& parts, dom::array from) {
     parts.reserve(from.size());
     for (auto part : from) {
-      duplicates_.enter(parts.size());
-      parts.push_back(value(part));
-      duplicates_.leave();
+      if (notes_)
+        duplicates_.enter(parts.size());
+      make(part, [&](auto start) -> json& { return parts.emplace_back(start); });
+      if (notes_)
+        duplicates_.leave();
     }
-    return out;
   }
 
   duplicate_keys duplicates_;
+  bool notes_;
 };
 
 /// The first key that stands twice in one object, or empty.

@@ -1,6 +1,7 @@
 // Look-ups over the generated tables.
 #include "config/schema/schema.hpp"
 
+#include "config/api/tree.hpp"
 #include "config/schema/tables.hpp"
 
 #include <algorithm>
@@ -45,8 +46,17 @@ public:
 } // namespace
 
 const field* type::find(std::string_view field_name) const {
-  auto at = std::ranges::lower_bound(fields, field_name, {}, &field::name);
-  return at != fields.end() && at->name == field_name ? &*at : nullptr;
+  for (std::size_t low = 0, high = fields.size(); low < high;) {
+    auto middle = (low + high) / 2;
+    auto order = api::compare_names(fields[middle].name, field_name);
+    if (order == 0)
+      return &fields[middle];
+    if (order < 0)
+      low = middle + 1;
+    else
+      high = middle;
+  }
+  return nullptr;
 }
 
 std::string resource::api_version() const {

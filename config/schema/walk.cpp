@@ -3,12 +3,14 @@
 
 #include "config/api/object.hpp"
 #include "config/api/quantity.hpp"
+#include "config/api/tree.hpp"
 #include "config/schema/bounds.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cctype>
+#include <charconv>
 #include <limits>
 
 namespace troupe::schema {
@@ -33,50 +35,80 @@ void append_key(std::string& path, std::string_view key) {
   path.append(key);
 }
 
-template <class Json, class Visitor>
-void descend(const type& of, Json& value, Visitor& with, std::string& path);
+/// Where a walk stands. Its path is written only for what is reported.
+struct walk_place {
+  const walk_place* above = nullptr; // null: the root
+  const std::string* key = nullptr;  // null: an element; of the root, what stands before all paths
+  std::size_t index = 0;
+
+  std::string path() const {
+    if (above == nullptr)
+      return key != nullptr ? *key : std::string{};
+    auto out = above->path();
+    if (key != nullptr)
+      append_key(out, *key);
+    else
+      out.append("[").append(std::to_string(index)).append("]");
+    return out;
+  }
+  bool is_root() const { return above == nullptr; }
+  bool is_status() const {
+    return !is_root() && above->is_root() && key != nullptr && *key == "status";
+  }
+};
+
+/// Null when the value is of another type. As constant as the value is.
+template <class Part, class Json> auto* part_of(Json& value) {
+  return value.template get_ptr<std::conditional_t<std::is_const_v<Json>, const Part, Part>*>();
+}
 
 template <class Json, class Visitor>
-void descend_object(const type& of, Json& value, Visitor& with, std::string& path) {
-  const auto length = path.size();
-  for (auto at = value.begin(); at != value.end();) {
-    const auto* known = of.find(at.key());
-    append_key(path, at.key());
-    bool removed = false;
-    if (known != nullptr)
-      descend(*known->of, *at, with, path);
-    else if (!of.preserve_unknown)
-      removed = with.unknown(path, value);
-    path.resize(length);
-    if constexpr (std::is_const_v<Json>)
-      ++at;
-    else
-      at = removed ? value.erase(at) : std::next(at);
+void descend(const type& of, Json& value, Visitor& with, const walk_place& here);
+
+template <class Json, class Visitor>
+void descend_object(const type& of, Json& value, Visitor& with, const walk_place& here) {
+  auto& members = *part_of<json::object_t>(value);
+  for (auto at = members.begin(); at != members.end();) {
+    const auto member = at++;
+    if constexpr (requires { Visitor::skips_scalars; })
+      if (!member->second.is_structured())
+        continue;
+    const walk_place below{&here, &member->first};
+    if (const auto* known = of.find(member->first)) {
+      descend(*known->of, member->second, with, below);
+    } else if (!of.preserve_unknown && with.unknown(below, value)) {
+      if constexpr (!std::is_const_v<Json>)
+        members.erase(member);
+    }
   }
 }
 
 template <class Json, class Visitor>
-void descend(const type& of, Json& value, Visitor& with, std::string& path) {
-  if (!with.enter(path, of, value))
+void descend(const type& of, Json& value, Visitor& with, const walk_place& here) {
+  if (!with.enter(here, of, value))
     return;
-  const auto length = path.size();
   if (of.what == shape::object && value.is_object()) {
-    descend_object(of, value, with, path);
+    descend_object(of, value, with, here);
   } else if (of.what == shape::map && value.is_object()) {
-    for (auto& [key, part] : value.items()) {
-      append_key(path, key);
-      descend(*of.element, part, with, path);
-      path.resize(length);
-    }
+    for (auto& [key, part] : *part_of<json::object_t>(value))
+      descend(*of.element, part, with, {&here, &key});
   } else if (of.what == shape::array && value.is_array()) {
     std::size_t number = 0;
-    for (auto& part : value) {
-      path.append("[").append(std::to_string(number++)).append("]");
-      descend(*of.element, part, with, path);
-      path.resize(length);
-    }
+    for (auto& part : *part_of<json::array_t>(value))
+      descend(*of.element, part, with, {&here, nullptr, number++});
   }
 }
+
+/// A visitor from outside is told every path.
+struct telling_paths {
+  visitor& to;
+  bool enter(const walk_place& here, const type& of, json& value) const {
+    return to.enter(here.path(), of, value);
+  }
+  bool unknown(const walk_place& here, const json& object) const {
+    return to.unknown(here.path(), object);
+  }
+};
 
 /// Collects what a walk finds, up to a limit.
 template <class T> struct collector {
@@ -86,17 +118,17 @@ template <class T> struct collector {
 };
 
 struct unknown_collector : collector<std::string> {
-  bool enter(const std::string&, const type&, const json&) const { return !full(); }
-  bool unknown(const std::string& path, const json&) {
+  bool enter(const walk_place&, const type&, const json&) const { return !full(); }
+  bool unknown(const walk_place& here, const json&) {
     if (!full())
-      found.push_back(path);
+      found.push_back(here.path());
     return false;
   }
 };
 
 struct pruner {
-  static bool enter(const std::string&, const type&, const json&) { return true; }
-  static bool unknown(const std::string&, const json&) { return true; }
+  static bool enter(const walk_place&, const type&, const json&) { return true; }
+  static bool unknown(const walk_place&, const json&) { return true; }
 };
 
 bool is_base64(std::string_view text) {
@@ -167,54 +199,53 @@ std::string_view wrong_format(const type& of, const json& value) {
 }
 
 struct type_checker : collector<cause> {
-  bool enter(const std::string& path, const type& of, const json& value) {
+  bool enter(const walk_place& here, const type& of, const json& value) {
     if (full() || value.is_null())
       return false;
     if (of.literal) // its own types are a matter of check_values
       return true;
     if (!has_type(of.what, value)) {
       auto given = std::string(json_type_name(value));
+      auto path = here.path();
       found.push_back({path, "FieldValueTypeInvalid",
                        "Invalid value: \"" + given + "\": " + path + " in body must be of type "
                          + std::string(wanted_type_name(of.what)) + ": \"" + given + "\""});
       return false;
     }
     if (auto wrong = wrong_format(of, value); !wrong.empty())
-      found.push_back(
-        {path, "FieldValueInvalid", "Invalid value: " + value.dump() + ": " + std::string(wrong)});
+      found.push_back({here.path(), "FieldValueInvalid",
+                       "Invalid value: " + value.dump() + ": " + std::string(wrong)});
     return true;
   }
-  static bool unknown(const std::string&, const json&) { return false; }
+  static bool unknown(const walk_place&, const json&) { return false; }
 };
 
 struct value_checker : collector<cause> {
-  bool enter(const std::string& path, const type& of, const json& value) {
+  bool enter(const walk_place& here, const type& of, const json& value) {
     // What a client may not leave out is its wish; the status is written by our own side.
-    if (full() || path == "status")
+    if (full() || here.is_status())
       return false;
     if (of.what == shape::object && value.is_object())
-      check_required(path, of, value);
+      check_required(here, of, value);
     else if (of.what == shape::string && !of.values.empty() && value.is_string())
-      check_listed(path, of, value.get_ref<const std::string&>());
+      check_listed(here, of, value.get_ref<const std::string&>());
     return true;
   }
-  static bool unknown(const std::string&, const json&) { return false; }
+  static bool unknown(const walk_place&, const json&) { return false; }
 
-  void check_required(const std::string& path, const type& of, const json& value) {
+  void check_required(const walk_place& here, const type& of, const json& value) {
     for (const auto& field : of.fields) {
       if (!field.required)
         continue;
-      auto at = value.find(field.name);
-      if (at != value.end() && !at->is_null())
+      if (const auto* given = api::member_at(value, field.name); given && !given->is_null())
         continue;
-      auto where = path;
-      append_key(where, field.name);
-      if (!full() && where != "status")
-        found.push_back({where, "FieldValueRequired", "Required value"});
+      if (!full() && !(here.is_root() && field.name == "status"))
+        found.push_back(
+          {join_path(here.path(), field.name), "FieldValueRequired", "Required value"});
     }
   }
 
-  void check_listed(const std::string& path, const type& of, const std::string& given) {
+  void check_listed(const walk_place& here, const type& of, const std::string& given) {
     if (given.empty() || std::ranges::find(of.values, given) != of.values.end())
       return;
     std::string message = "Unsupported value: " + json(given).dump() + ": supported values: ";
@@ -223,12 +254,12 @@ struct value_checker : collector<cause> {
         message += ", ";
       message.append("\"").append(value).append("\"");
     }
-    found.push_back({path, "FieldValueNotSupported", std::move(message)});
+    found.push_back({here.path(), "FieldValueNotSupported", std::move(message)});
   }
 };
 
 struct normalizer {
-  static bool enter(const std::string&, const type& of, json& value) {
+  static bool enter(const walk_place&, const type& of, json& value) {
     if (of.literal)
       drop_forbidden_nulls(of, value);
     else if (of.what == shape::object && value.is_object())
@@ -241,7 +272,7 @@ struct normalizer {
       canonical_time(of.what, value);
     return of.what != shape::any;
   }
-  static bool unknown(const std::string&, const json&) { return false; }
+  static bool unknown(const walk_place&, const json&) { return false; }
 
   /// Of a custom kind: a member that is null where none may be counts as not given (programs write
   /// what they did not set as null); the default takes its place, if there is one.
@@ -272,9 +303,15 @@ struct normalizer {
   static void fill_nulls(const type& of, json& value) {
     if (of.element->what == shape::any)
       return;
-    for (auto& part : value)
+    auto fill = [&](json& part) {
       if (part.is_null())
         part = zero_of(of.element->what);
+    };
+    if (auto* elements = part_of<json::array_t>(value))
+      std::ranges::for_each(*elements, fill);
+    else
+      for (auto& [key, part] : *part_of<json::object_t>(value))
+        fill(part);
   }
 
   /// Kubernetes writes no null, and no list or map without entries that may be left out.
@@ -303,15 +340,17 @@ struct normalizer {
   }
 
   static void drop_absent(const type& of, json& value) {
-    for (auto at = value.begin(); at != value.end();) {
-      const auto* known = at->empty() ? of.find(at.key()) : nullptr; // null is empty, too
-      if (known ? says_nothing(*known, *at) : at->is_null() && !of.preserve_unknown) {
-        at = value.erase(at);
+    auto& members = *part_of<json::object_t>(value);
+    for (auto at = members.begin(); at != members.end();) {
+      const auto member = at++;
+      auto& part = member->second;
+      if (!part.empty()) // null is empty, too
         continue;
-      }
-      if (known && at->is_null() && known->of->what == shape::array)
-        *at = json::array();
-      ++at;
+      const auto* known = of.find(member->first);
+      if (known ? says_nothing(*known, part) : part.is_null() && !of.preserve_unknown)
+        members.erase(member);
+      else if (known && part.is_null() && known->of->what == shape::array)
+        part = json::array();
     }
   }
 };
@@ -327,41 +366,52 @@ bool is_zero(const json& value) {
   }
 }
 
-/// Most are words: the parser costs more than they do.
+/// Most are words or counts: the parser costs more than they do.
 json default_of(const field& f) {
   auto text = f.default_json;
   if (text.front() == '"' && text.find('\\') == text.npos)
     return text.substr(1, text.size() - 2);
+  if (text == "{}")
+    return json::object();
+  if (text == "true" || text == "false")
+    return text == "true";
+  std::uint64_t count = 0;
+  auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
+  if (error == std::errc{} && end == text.data() + text.size())
+    return count;
   return json::parse(text);
 }
 
 struct defaulter {
-  static bool enter(const std::string&, const type& of, json& value) {
+  static constexpr bool skips_scalars = true;
+
+  static bool enter(const walk_place&, const type& of, json& value) {
     if (of.what != shape::object || !value.is_object())
       return of.what != shape::any;
     for (const auto& field : of.fields) {
       if (field.default_json.empty())
         continue;
-      auto at = value.find(field.name);
-      if (at == value.end() || (at->is_null() && !of.literal)
-          || (!field.zero_is_set && is_zero(*at)))
-        value[std::string(field.name)] = default_of(field);
+      auto* given = api::member_at(value, field.name);
+      if (given == nullptr)
+        part_of<json::object_t>(value)->emplace(field.name, default_of(field));
+      else if ((given->is_null() && !of.literal) || (!field.zero_is_set && is_zero(*given)))
+        *given = default_of(field);
     }
     return true;
   }
-  static bool unknown(const std::string&, const json&) { return false; }
+  static bool unknown(const walk_place&, const json&) { return false; }
 };
 
 template <class Visitor, class Json> Visitor run(const type& of, Json& tree, Visitor with) {
-  std::string path;
-  descend(of, tree, with, path);
+  descend(of, tree, with, walk_place{});
   return with;
 }
 
 } // namespace
 
 void walk(const type& of, json& tree, visitor& with, std::string path) {
-  descend(of, tree, with, path);
+  telling_paths told{with};
+  descend(of, tree, told, walk_place{nullptr, &path});
 }
 
 std::string join_path(std::string_view base, std::string_view key) {
