@@ -1,6 +1,7 @@
 #include "actors/api/apply/atoms.hpp"
 
 #include "config/api/json_text.hpp"
+#include "config/api/tree.hpp"
 
 #include <algorithm>
 #include <array>
@@ -10,19 +11,11 @@ namespace {
 
 using schema::shape;
 
-void append_scalar(std::string& out, const json& value) {
-  if (const auto* text = value.get_ptr<const std::string*>())
-    api::append_text(out, *text);
-  else
-    out += value.dump(-1, ' ', false, json::error_handler_t::replace);
-}
-
 /// The value of an entry's key as JSON; empty when it has none.
 void append_key_value(std::string& out, const schema::type& list, const json& entry,
                       std::string_view key) {
-  auto at = entry.find(key);
-  if (at != entry.end() && !at->is_null()) {
-    append_scalar(out, *at);
+  if (const auto* at = api::member_at(entry, key); at != nullptr && !at->is_null()) {
+    api::append_tree(out, *at);
     return;
   }
   const auto* field = list.element ? list.element->find(key) : nullptr;
@@ -47,10 +40,8 @@ step keyed_step(const schema::type& list, const json& entry) {
     append_key_value(value, list, entry, *name);
     if (value.empty())
       continue;
-    if (out.text.size() > 1)
-      out.text += ',';
-    api::append_text(out.text, *name);
-    out.text.append(":").append(value);
+    api::append_key(out.text, *name);
+    out.text.append(value);
   }
   out.text += '}';
   return out;
@@ -86,7 +77,7 @@ step entry_step(const schema::type& list, const json& entry) {
   if (list.list == schema::list_kind::map && entry.is_object())
     return keyed_step(list, entry);
   step out{step::kind::value, {}};
-  append_scalar(out.text, entry);
+  api::append_tree(out.text, entry);
   return out;
 }
 

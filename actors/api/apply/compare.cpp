@@ -1,6 +1,7 @@
 // Fields of an object, and the difference of two objects as fields.
 #include "actors/api/apply/atoms.hpp"
 #include "actors/api/apply/typed.hpp"
+#include "config/api/tree.hpp"
 
 #include <algorithm>
 #include <array>
@@ -16,7 +17,7 @@ struct part {
   difference below;
 };
 
-void note(difference& into, step at, part found) {
+void note(difference& into, step&& at, part&& found) {
   if (found.removed || !found.below.removed.empty())
     into.removed.add(at, found.removed, std::move(found.below.removed));
   into.changed.add(std::move(at), found.changed, std::move(found.below.changed));
@@ -68,17 +69,18 @@ private:
 
   void members(const schema::type* of, const json* before, const json* after, bool made,
                difference& out) {
-    static const json nothing = json::object();
-    const auto& left = before && before->is_object() ? *before : nothing;
-    const auto& right = after && after->is_object() ? *after : nothing;
+    static const json nothing;
+    const auto& left = api::members_of(before ? *before : nothing);
+    const auto& right = api::members_of(after ? *after : nothing);
     auto l = left.begin();
     auto r = right.begin();
     while (l != left.end() || r != right.end()) {
-      auto only_left = r == right.end() || (l != left.end() && l.key() < r.key());
-      auto only_right = !only_left && (l == left.end() || r.key() < l.key());
-      const auto& name = only_right ? r.key() : l.key();
-      const json* was = only_right ? nullptr : &*l;
-      const json* is = only_left ? nullptr : &*r;
+      auto order = r == right.end() ? -1 : l == left.end() ? 1 : l->first.compare(r->first);
+      auto only_left = order < 0;
+      auto only_right = order > 0;
+      const auto& name = only_right ? r->first : l->first;
+      const json* was = only_right ? nullptr : &l->second;
+      const json* is = only_left ? nullptr : &r->second;
       if (!was || !is || depth_ > compared_whole || *was != *is) {
         auto m = member_of(of, name);
         auto kept = made && m.declared && is_made_empty(*m.declared);
@@ -101,14 +103,14 @@ private:
   void entries(const schema::type& list, const json* before, const json* after, difference& out) {
     std::map<step, entry> all;
     auto slot = [&](const json& e) -> entry& { return all[entry_step(list, e)]; };
-    if (before && before->is_array())
-      for (const auto& e : *before)
+    if (before)
+      for (const auto& e : api::elements_of(*before))
         slot(e).before.push_back(&e);
-    if (after && after->is_array())
-      for (const auto& e : *after)
+    if (after)
+      for (const auto& e : api::elements_of(*after))
         slot(e).after.push_back(&e);
     for (auto& [at, e] : all)
-      note(out, at, compare_entry(list, e));
+      note(out, step{at}, compare_entry(list, e));
   }
 
   /// Entries that stand twice are one thing: changed, added or removed as a whole.
@@ -189,8 +191,6 @@ stated state(const schema::type* of, const json& value) {
 path_set fields_of(const schema::type& of, const json& tree) { return state(&of, tree).below; }
 
 difference compare(const schema::type& of, const json& before, const json& after) {
-  if (before == after)
-    return {};
   return comparison{}.values(&of, &before, &after, is_built_in(of)).below;
 }
 

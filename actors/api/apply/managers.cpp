@@ -86,9 +86,7 @@ result<void> check_entry(std::string_view text) {
 void append_member(std::string& out, std::string_view name, std::string_view text) {
   if (text.empty())
     return;
-  if (out.back() != '{')
-    out += ',';
-  out.append("\"").append(name).append("\":");
+  api::append_key(out, name);
   api::append_text(out, text);
 }
 
@@ -118,7 +116,12 @@ std::string write(const managers& m, bool with_time) {
   };
   std::stable_sort(sorted.begin(), sorted.end(),
                    [&](const entry* a, const entry* b) { return order(a) < order(b); });
+  constexpr std::size_t usual_rest = 200; // of an entry, beside its fields
+  std::size_t size = 0;
+  for (const auto* e : sorted)
+    size += e->fields.text().size() + usual_rest;
   std::string out = "[";
+  out.reserve(size);
   for (const auto* e : sorted) {
     if (out.size() > 1)
       out += ',';
@@ -126,6 +129,21 @@ std::string write(const managers& m, bool with_time) {
   }
   out += ']';
   return out;
+}
+
+/// Whether a path is a member of both.
+bool overlap(const path_set& a, const path_set& b) {
+  return std::ranges::any_of(b.nodes(), [&](const path_set::node& theirs) {
+    const auto* mine = a.find(theirs.at);
+    return mine && ((mine->member && theirs.member) || overlap(mine->below, theirs.below));
+  });
+}
+
+bool includes(const path_set& all, const path_set& some) {
+  return std::ranges::all_of(some.nodes(), [&](const path_set::node& theirs) {
+    const auto* mine = all.find(theirs.at);
+    return mine && (mine->member || !theirs.member) && includes(mine->below, theirs.below);
+  });
 }
 
 } // namespace
@@ -170,17 +188,14 @@ path_set& claim::writable() {
 }
 
 void claim::subtract(const path_set& other) {
-  if (!may_meet(other) || set().intersection(other).empty())
+  if (!may_meet(other) || !overlap(set(), other))
     return;
   writable().subtract(other);
 }
 
 void claim::unite(const path_set& other) {
-  auto both = set();
-  both.unite(other);
-  if (both == set())
-    return;
-  writable() = std::move(both);
+  if (!includes(set(), other))
+    writable().unite(other);
 }
 
 // -- managers -------------------------------------------------------------------

@@ -55,10 +55,13 @@ bool path_set::operator==(const path_set& other) const { return nodes_ == other.
 void path_set::add(step at, bool member, path_set below) {
   if (!member && below.empty())
     return;
-  auto where = nodes_.empty() || nodes_.back().at < at
-                 ? nodes_.end()
-                 : nodes_.begin() + (place(nodes_, at) - nodes_.cbegin());
-  if (where == nodes_.end() || where->at != at) {
+  if (nodes_.empty() || nodes_.back().at < at) {
+    nodes_.reserve(4); // most have no more
+    nodes_.push_back({std::move(at), member, std::move(below)});
+    return;
+  }
+  auto where = nodes_.begin() + (place(nodes_, at) - nodes_.cbegin());
+  if (where->at != at) {
     nodes_.insert(where, {std::move(at), member, std::move(below)});
     return;
   }

@@ -23,7 +23,7 @@ first_places places_in(const nlohmann::json& list, std::string_view key);
 /// The entries that `wanted` names in its order; the others in the order of `live`, each before the
 /// first named one that it stood before in `live`.
 nlohmann::json in_order(nlohmann::json merged, const nlohmann::json& wanted,
-                        const nlohmann::json& live, std::string_view key);
+                        const first_places& live, std::string_view key);
 
 /// Whether the entries of `list` that stay (no `$patch: delete`) are all in `order`, in its order.
 bool follows_order(const nlohmann::json& list, const nlohmann::json& order, std::string_view key);

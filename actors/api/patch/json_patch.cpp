@@ -1,4 +1,5 @@
 #include "actors/api/patch/patch.hpp"
+#include "config/api/tree.hpp"
 #include "config/codec/json.hpp"
 
 #include <nlohmann/json.hpp>
@@ -242,7 +243,7 @@ json apply_merge(json target, const json& patch) {
     return patch;
   if (!target.is_object())
     target = json::object();
-  for (const auto& [key, value] : patch.items()) {
+  for (const auto& [key, value] : api::members_of(patch)) {
     if (value.is_null()) {
       target.erase(key);
     } else {

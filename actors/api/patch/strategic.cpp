@@ -2,6 +2,7 @@
 #include "actors/api/patch/doubled.hpp"
 #include "actors/api/patch/element_order.hpp"
 #include "actors/api/patch/patch.hpp"
+#include "config/api/tree.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -32,8 +33,9 @@ bool starts_with(std::string_view s, std::string_view prefix) {
 }
 
 bool is_directive(std::string_view key) {
-  return key == directive || key == retain_keys || starts_with(key, set_order)
-         || starts_with(key, delete_from);
+  return key.starts_with('$')
+         && (key == directive || key == retain_keys || starts_with(key, set_order)
+             || starts_with(key, delete_from));
 }
 
 /// What the schema says of a member: its type and how its list or map merges.
@@ -64,20 +66,25 @@ member_rule rule_of(const schema::type* parent, std::string_view key) {
 json without_directives(const json& patch) {
   if (patch.is_array()) {
     auto out = json::array();
-    for (const auto& entry : patch)
+    for (const auto& entry : api::elements_of(patch))
       if (auto kept = without_directives(entry); entry.is_null() || !kept.is_null())
         out.push_back(std::move(kept));
     return out;
   }
   if (!patch.is_object())
     return patch;
-  if (patch.contains(directive))
+  if (api::member_at(patch, directive) != nullptr)
     return nullptr;
-  auto out = json::object();
-  for (const auto& [key, value] : patch.items())
-    if (!is_directive(key))
-      if (auto kept = without_directives(value); !kept.is_null())
-        out[key] = std::move(kept);
+  json out(json::value_t::object);
+  auto& members = out.get_ref<json::object_t&>();
+  for (const auto& [key, value] : api::members_of(patch)) {
+    if (is_directive(key) || value.is_null())
+      continue;
+    if (!value.is_structured())
+      members.emplace_hint(members.end(), key, value);
+    else if (auto kept = without_directives(value); !kept.is_null())
+      members.emplace_hint(members.end(), key, std::move(kept));
+  }
   return out;
 }
 
@@ -106,14 +113,14 @@ failure no_merge_key(const json& entry, std::string_view key) {
 result<json> merge_objects(json target, const json& patch, const schema::type* element,
                            std::string_view key, std::size_t& again) {
   std::unordered_set<std::string> deleted;
-  auto additions = json::array();
+  std::vector<const json*> additions;
   auto replace = false;
-  for (const auto& entry : patch) {
+  for (const auto& entry : api::elements_of(patch)) {
     if (!entry.is_object())
       return bad_patch("a list of objects cannot be merged with " + entry.dump());
-    auto kind = entry.find(directive);
-    if (kind == entry.end()) {
-      additions.push_back(entry);
+    const auto* kind = api::member_at(entry, directive);
+    if (kind == nullptr) {
+      additions.push_back(&entry);
     } else if (*kind == "delete") {
       auto id = entry.find(key);
       if (id == entry.end())
@@ -127,15 +134,20 @@ result<json> merge_objects(json target, const json& patch, const schema::type* e
       return bad_patch("unknown patch type: " + kind->dump() + " in map: " + entry.dump());
     }
   }
-  if (replace)
-    return without_directives(additions);
+  if (replace) {
+    api::dismantle(target);
+    for (const auto* entry : additions)
+      target.push_back(without_directives(*entry));
+    return target;
+  }
   if (!deleted.empty())
     std::erase_if(target.get_ref<json::array_t&>(),
                   [&](const json& e) { return deleted.contains(identity_of(e, key)); });
   auto places = places_in(target, key);
   std::unordered_set<std::size_t> touched;
-  for (const auto& entry : additions) {
-    if (!entry.contains(key))
+  for (const auto* addition : additions) {
+    const auto& entry = *addition;
+    if (api::member_at(entry, key) == nullptr)
       return no_merge_key(entry, key);
     auto [place, fresh] = places.emplace(identity_of(entry, key), target.size());
     auto first = touched.insert(place->second).second;
@@ -163,25 +175,27 @@ json merge_primitives(const json& target, const json& patch) {
 }
 
 /// `order`: what `$setElementOrder` names; null: nothing does.
-result<json> merge_list(const json& target, const json& patch, const member_rule& rule,
+result<json> merge_list(json target, const json& patch, const member_rule& rule,
                         std::size_t& again, const json& order = {}) {
   if (!rule.merge)
     return without_directives(patch);
   auto objects =
     (!target.empty() && target[0].is_object()) || (!patch.empty() && patch[0].is_object());
   if (!objects)
-    return in_order(merge_primitives(target, patch), patch, target, {});
+    return in_order(merge_primitives(target, patch), patch, places_in(target, {}), {});
   if (rule.merge_key.empty())
     return bad_patch("cannot merge lists without merge key");
   const auto* element = rule.of ? rule.of->element : nullptr;
-  auto live = target;
-  auto rest = patch;
+  const auto live = places_in(target, rule.merge_key);
+  auto rest = order.is_array() ? patch : json();
   if (order.is_array())
-    CHECK_RETURN(merge_doubled(live, rest, rule.merge_key, order, [&](json entry, const json& one) {
-      return merge_map(std::move(entry), one, element, again);
-    }));
-  OR_RETURN(auto merged, merge_objects(std::move(live), rest, element, rule.merge_key, again));
-  return in_order(std::move(merged), patch, target, rule.merge_key);
+    CHECK_RETURN(
+      merge_doubled(target, rest, rule.merge_key, order, [&](json entry, const json& one) {
+        return merge_map(std::move(entry), one, element, again);
+      }));
+  OR_RETURN(auto merged, merge_objects(std::move(target), order.is_array() ? rest : patch, element,
+                                       rule.merge_key, again));
+  return in_order(std::move(merged), patch, live, rule.merge_key);
 }
 
 /// `$setElementOrder/KEY` together with the patch's own list of that key.
@@ -201,8 +215,7 @@ result<void> merge_ordered(json& target, const json& patch, const std::string& k
   if (live.is_array() && patched) {
     OR_RETURN(merged, merge_list(live, *list, rule, again, order));
   }
-  target[key] =
-    in_order(std::move(merged), order, live.is_array() ? live : json::array(), rule.merge_key);
+  target[key] = in_order(std::move(merged), order, places_in(live, rule.merge_key), rule.merge_key);
   return {};
 }
 
@@ -224,16 +237,22 @@ void set_member(json& target, const std::string& key, json value) {
 
 result<void> merge_member(json& target, const std::string& key, const json& value,
                           const schema::type* of, std::size_t& again) {
-  auto old = target.find(key);
-  if (old == target.end() || old->type() != value.type()) {
+  auto* old = api::member_at(target, key);
+  if (old == nullptr && value.is_null())
+    return {};
+  if (old == nullptr || old->type() != value.type() || value.is_null()) {
     set_member(target, key, without_directives(value));
+    return {};
+  }
+  if (!value.is_structured()) {
+    *old = value;
     return {};
   }
   auto rule = rule_of(of, key);
   if (value.is_object() && !rule.replace) {
     OR_RETURN(*old, merge_map(std::move(*old), value, rule.of, again));
   } else if (value.is_array()) {
-    OR_RETURN(*old, merge_list(*old, value, rule, again));
+    OR_RETURN(*old, merge_list(std::move(*old), value, rule, again));
   } else {
     set_member(target, key, without_directives(value));
   }
@@ -241,7 +260,7 @@ result<void> merge_member(json& target, const std::string& key, const json& valu
 }
 
 result<json> merge_map(json target, const json& patch, const schema::type* of, std::size_t& again) {
-  if (auto kind = patch.find(directive); kind != patch.end()) {
+  if (const auto* kind = api::member_at(patch, directive)) {
     if (*kind != "replace" && *kind != "delete")
       return bad_patch("unknown patch type: " + kind->dump() + " in map: " + patch.dump());
     return *kind == "delete" ? json::object() : without_directives([&] {
@@ -250,17 +269,17 @@ result<json> merge_map(json target, const json& patch, const schema::type* of, s
       return rest;
     }());
   }
-  if (auto keys = patch.find(retain_keys); keys != patch.end())
+  if (const auto* keys = api::member_at(patch, retain_keys))
     CHECK_RETURN(keep_only(target, patch, *keys));
   std::set<std::string> ordered;
-  for (const auto& [name, order] : patch.items()) {
+  for (const auto& [name, order] : api::members_of(patch)) {
     if (!starts_with(name, set_order))
       continue;
     auto key = name.substr(set_order.size());
     CHECK_RETURN(merge_ordered(target, patch, key, order, rule_of(of, key), again));
     ordered.insert(std::move(key));
   }
-  for (const auto& [key, value] : patch.items()) {
+  for (const auto& [key, value] : api::members_of(patch)) {
     if (starts_with(key, delete_from)) {
       if (!value.is_array())
         return bad_patch("invalid patch format of primitive list");

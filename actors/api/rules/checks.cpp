@@ -2,6 +2,7 @@
 
 #include "actors/api/rules/names.hpp"
 #include "config/api/quantity.hpp"
+#include "config/api/tree.hpp"
 
 #include <algorithm>
 #include <set>
@@ -40,8 +41,9 @@ void check_owners(const json& owners, const field_path& at, field_errors& out) {
 } // namespace
 
 std::string text_of(const json& tree, std::string_view key) {
-  const auto& m = member(tree, key);
-  return m.is_string() ? m.get<std::string>() : std::string{};
+  const auto* found = api::member_at(tree, key);
+  const auto* text = found != nullptr ? found->get_ptr<const std::string*>() : nullptr;
+  return text != nullptr ? *text : std::string{};
 }
 
 std::optional<std::int64_t> number_of(const json& tree, std::string_view key) {
@@ -98,9 +100,7 @@ void check_port(const json& tree, std::string_view key, const field_path& at, fi
 }
 
 void check_labels(const json& map, const field_path& at, field_errors& out) {
-  if (!map.is_object())
-    return;
-  for (const auto& [key, value] : map.items()) {
+  for (const auto& [key, value] : api::members_of(map)) {
     if (auto why = qualified_name(key); !why.empty())
       out.invalid(at, key, why);
     if (!value.is_string())
@@ -111,10 +111,8 @@ void check_labels(const json& map, const field_path& at, field_errors& out) {
 }
 
 void check_annotations(const json& map, const field_path& at, field_errors& out) {
-  if (!map.is_object())
-    return;
   std::size_t bytes = 0;
-  for (const auto& [key, value] : map.items()) {
+  for (const auto& [key, value] : api::members_of(map)) {
     std::string lower = key;
     std::transform(lower.begin(), lower.end(), lower.begin(), [](char c) {
       return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
@@ -153,9 +151,7 @@ void check_same(const json& now, const json& old, std::string_view key, const fi
 }
 
 void check_amounts(const json& map, const field_path& at, field_errors& out) {
-  if (!map.is_object())
-    return;
-  for (const auto& [name, amount] : map.items()) {
+  for (const auto& [name, amount] : api::members_of(map)) {
     if (auto why = qualified_name(name); !why.empty())
       out.invalid(at, name, why);
     auto q = amount.is_string() ? api::quantity::parse(amount.get_ref<const std::string&>())
@@ -191,7 +187,7 @@ void check_metadata(const json& tree, form_check name_form, field_errors& out) {
           f.is_string() ? qualified_name(f.get_ref<const std::string&>()) : "must be a string";
         !why.empty())
       out.invalid(at / "finalizers", f, why);
-  if (has("orphan") && has("foregroundDeletion"))
+  if (finalizers.size() > 1 && has("orphan") && has("foregroundDeletion"))
     out.invalid(at / "finalizers", finalizers,
                 "finalizer orphan and foregroundDeletion cannot be both set");
 }

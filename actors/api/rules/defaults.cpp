@@ -301,27 +301,41 @@ void round_to_thousandths(json& amount) {
     amount = std::move(text);
 }
 
+/// Most texts show by their first byte that they are no quantity.
+bool may_hold_quantities(const json& value) {
+  const auto* text = value.get_ptr<const std::string*>();
+  if (text == nullptr)
+    return value.is_structured();
+  auto first = text->empty() ? ' ' : text->front();
+  return (first >= '0' && first <= '9') || first == '+' || first == '-' || first == '.';
+}
+
 } // namespace
 
 void canonical_quantities(const schema::type& of, json& tree) {
-  if (of.what == schema::shape::quantity && tree.is_string()) {
+  using schema::shape;
+  auto* members = tree.get_ptr<json::object_t*>();
+  if (of.what == shape::quantity && tree.is_string()) {
     if (auto q = api::quantity::parse(tree.get_ref<const std::string&>()))
       if (auto text = q->text(); text != tree.get_ref<const std::string&>())
         tree = std::move(text);
-  } else if (of.what == schema::shape::object && tree.is_object()) {
-    for (auto& [key, value] : tree.items())
-      if (value.is_structured() || value.is_string())
+  } else if (of.what == shape::object && members) {
+    for (auto& [key, value] : *members)
+      if (may_hold_quantities(value))
         if (const auto* f = of.find(key); f && f->of)
           canonical_quantities(*f->of, value);
-  } else if (of.what == schema::shape::map && of.element->what == schema::shape::quantity
-             && tree.is_object()) {
-    for (auto& amount : tree)
+  } else if (of.what == shape::map && of.element->what == shape::quantity && members) {
+    for (auto& [name, amount] : *members)
       round_to_thousandths(amount);
   } else if (of.element && tree.is_structured()) {
-    if (auto what = of.element->what; what == schema::shape::quantity
-                                      || what == schema::shape::object || what == schema::shape::map
-                                      || what == schema::shape::array)
-      for (auto& value : tree)
+    if (auto what = of.element->what; what != shape::quantity && what != shape::object
+                                      && what != shape::map && what != shape::array)
+      return;
+    if (members)
+      for (auto& [key, value] : *members)
+        canonical_quantities(*of.element, value);
+    else
+      for (auto& value : *tree.get_ptr<json::array_t*>())
         canonical_quantities(*of.element, value);
   }
 }

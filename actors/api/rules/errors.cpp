@@ -33,16 +33,18 @@ void note_cause(std::vector<cause>& all, const cause& one) {
 } // namespace
 
 field_path field_path::operator/(std::string_view member) const {
-  field_path out{text_};
-  if (!text_.empty())
-    out.text_ += '.';
-  out.text_ += member;
+  if (text_.empty())
+    return field_path{member};
+  field_path out;
+  out.text_.resize(text_.size() + 1 + member.size(), '.');
+  std::ranges::copy(member, std::ranges::copy(text_, out.text_.begin()).out + 1);
   return out;
 }
 field_path field_path::operator[](std::size_t index) const { return key(std::to_string(index)); }
 field_path field_path::key(std::string_view name) const {
-  field_path out{text_};
-  out.text_.append("[").append(name).append("]");
+  field_path out;
+  out.text_.reserve(text_.size() + name.size() + 2);
+  out.text_.append(text_).append("[").append(name).append("]");
   return out;
 }
 

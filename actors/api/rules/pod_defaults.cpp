@@ -3,6 +3,7 @@
 #include "actors/api/rules/defaults.hpp"
 #include "actors/api/rules/pod_running.hpp"
 #include "config/api/quantity.hpp"
+#include "config/api/tree.hpp"
 
 #include <algorithm>
 #include <map>
@@ -22,17 +23,16 @@ const char* pull_policy(std::string_view image) {
 }
 
 void default_container(json& container) {
-  if (!container.contains("imagePullPolicy") || container["imagePullPolicy"] == "")
+  if (const auto* said = api::member_at(container, "imagePullPolicy");
+      said == nullptr || (said->is_string() && said->get_ref<const std::string&>().empty()))
     container["imagePullPolicy"] = pull_policy(text_of(container, "image"));
 }
 
 /// What a container may not exceed it asks for. (Of pods only: a template keeps what was written.)
 void request_limits(json& container) {
-  const auto limits = member(member(container, "resources"), "limits");
-  if (!limits.is_object())
-    return;
-  for (const auto& [name, amount] : limits.items())
-    if (!member(container["resources"], "requests").contains(name))
+  const auto& resources = member(container, "resources");
+  for (const auto& [name, amount] : api::members_of(member(resources, "limits")))
+    if (api::member_at(member(resources, "requests"), name) == nullptr)
       container["resources"]["requests"][name] = amount;
 }
 
