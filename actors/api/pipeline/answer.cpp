@@ -74,7 +74,9 @@ codec::table_options table_options(const form& f, bool headers) {
 }
 
 std::string text_of(const form& f, std::string as_json) {
-  return f.wanted.as == api::media::yaml ? codec::write_yaml(json::parse(as_json)) : as_json;
+  if (f.wanted.as == api::media::yaml)
+    return codec::write_yaml(json::parse(as_json));
+  return as_json;
 }
 
 } // namespace parts
@@ -100,6 +102,14 @@ result<std::string> protobuf_of(const form& f, std::string_view body, revision v
     return codec::to_protobuf(*f.catalog, api::with_version(body, version));
   OR_RETURN(auto message, parts::message_of(f, body, version));
   return codec::protobuf_envelope(parts::meta_version(f), "PartialObjectMetadata", message);
+}
+
+std::string json_text_of(const form& f, std::string_view body, revision version) {
+  if (!parts::partial(f))
+    return api::with_version(body, version);
+  std::string text;
+  parts::append_json(text, f, body, version);
+  return text;
 }
 
 api::response of_text(std::string text, api::media as, revision version, int code) {
@@ -133,9 +143,7 @@ api::response answer_object(const form& f, std::string_view body, revision versi
   if (f.wanted.as == api::media::protobuf)
     if (auto bytes = protobuf_of(f, body, version))
       return of_text(std::move(*bytes), api::media::protobuf, version, code);
-  std::string text;
-  parts::append_json(text, f, body, version);
-  return of_text(parts::text_of(f, std::move(text)), as, version, code);
+  return of_text(parts::text_of(f, json_text_of(f, body, version)), as, version, code);
 }
 
 std::string encode_object(const form& f, std::string_view body, revision version, bool headers) {
@@ -144,9 +152,7 @@ std::string encode_object(const form& f, std::string_view body, revision version
   if (f.wanted.as == api::media::protobuf)
     if (auto bytes = protobuf_of(f, body, version))
       return std::move(*bytes);
-  std::string text;
-  parts::append_json(text, f, body, version);
-  return text;
+  return json_text_of(f, body, version);
 }
 
 result<api::wanted> form_of(const schema::type& of, const api::wanted& as, bool stream) {

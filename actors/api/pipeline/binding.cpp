@@ -1,7 +1,12 @@
 // Binding a pod to a node: pods/binding, and the legacy bindings resource.
 #include "actors/api/pipeline/body.hpp"
 #include "actors/api/pipeline/change.hpp"
+#include "actors/api/pipeline/finish.hpp"
+#include "actors/api/pipeline/splice.hpp"
 #include "actors/api/rules/checks.hpp"
+#include "config/api/json_text.hpp"
+#include "config/api/peek.hpp"
+#include "config/api/tree.hpp"
 
 namespace troupe::pipeline {
 namespace {
@@ -19,6 +24,44 @@ std::string obstacle(const json& pod, const std::string& name) {
   if (!rules::member(spec, "schedulingGates").empty())
     return "pod " + name + " has non-empty .spec.schedulingGates";
   return {};
+}
+
+/// A pod whose spec stays bytes: no plugin is shown it, and a binding only adds a name to it.
+struct pod_to_bind {
+  found rest; // its spec has only what obstacle() reads
+  store::record_ptr whole;
+  std::string_view spec; // lives as long as `whole`
+};
+
+result<pod_to_bind> fetch_to_bind(const context& c, std::string_view ns, std::string_view name) {
+  auto whole = c.view.get(c.key_in(ns, name));
+  if (!whole)
+    return not_found(c, name);
+  auto spec = api::peek_raw(whole->value, {"spec"}).value_or("");
+  if (!spec.starts_with('{')) {
+    OR_RETURN(auto all, read_record(c, whole));
+    return pod_to_bind{std::move(all), std::move(whole), "{}"};
+  }
+  std::string little = "{}";
+  for (const std::string_view key : {"nodeName", "schedulingGates"})
+    if (auto value = spec.find(key) == spec.npos ? std::nullopt : api::peek_raw(spec, {key}))
+      little = with_member(little, key, *value);
+  auto bytes = with_part(whole->value, spec, little);
+  OR_RETURN(auto rest, read_record(c, store::make_record({.key = whole->key,
+                                                          .value = bytes,
+                                                          .created = whole->created,
+                                                          .modified = whole->modified,
+                                                          .cause = whole->cause})));
+  return pod_to_bind{std::move(rest), std::move(whole), spec};
+}
+
+std::string bound_bytes(pod_to_bind& pod, const std::string& node) {
+  pod.rest.tree["spec"] = nullptr; // keeps its place
+  auto bytes = api::encode(pod.rest.tree, pod.rest.owners);
+  std::string name;
+  api::append_text(name, node);
+  return with_part(bytes, api::peek_raw(bytes, {"spec"}).value(),
+                   with_member(pod.spec, "nodeName", name));
 }
 
 } // namespace
@@ -45,7 +88,9 @@ result<step> bind_pod(context& c) {
   if (node.empty() || (target.value("kind", "Node") != "Node" && target.value("kind", "") != ""))
     return bad_request("a binding needs a target of kind Node with a name");
   context of_pod{.request = c.request, .view = c.view, .env = c.env, .of = *pods, .stored = *pods};
-  OR_RETURN(auto old, fetch(of_pod, ns, name));
+  OR_RETURN(auto pod, fetch_to_bind(of_pod, ns, name));
+  auto& old = pod.rest;
+  const api::tree_guard guard{old.tree};
   auto uid = binding["metadata"].value("uid", "");
   if (!uid.empty() && uid != old.tree["metadata"].value("uid", ""))
     return failure{.reason = reason::conflict,
@@ -57,36 +102,18 @@ result<step> bind_pod(context& c) {
                    .message =
                      "Operation cannot be fulfilled on pods/binding \"" + name + "\": " + why};
   store::transaction tx;
-  tx.when.push_back(store::unchanged(*old.record));
+  tx.when.push_back(store::unchanged(*pod.whole));
   CHECK_RETURN(mutate(c, admission::operation::create, binding, nullptr, tx));
   CHECK_RETURN(validate_admission(c, admission::operation::create, &binding, nullptr, tx));
-  auto tree = std::move(old.tree);
-  tree["spec"]["nodeName"] = node;
   for (const char* key : {"annotations", "labels"})
     if (auto more = binding["metadata"].find(key);
         more != binding["metadata"].end() && !more->empty())
-      tree["metadata"][key].update(*more);
-  set_condition(tree, {{"type", "PodScheduled"}, {"status", "True"}}, c.env.now);
-  tx.fence = c.request.fence;
-  tx.cause = c.request.cause;
+      old.tree["metadata"][key].update(*more);
+  set_condition(old.tree, {{"type", "PodScheduled"}, {"status", "True"}}, c.env.now);
   tx.then.push_back({.what = store::operation::kind::put,
-                     .key = std::string{old.record->key},
-                     .value = api::encode(tree, old.owners)});
-  auto done = api::status_success(c.request, {});
-  done.code = 201;
-  done.body =
-    share(R"({"kind":"Status","apiVersion":"v1","metadata":{},"status":"Success","code":201})");
-  auto stale = scope_ended(c);
-  auto answer = [done, stale](const store::outcome& o) -> std::optional<api::response> {
-    if (o.what == store::outcome::status::stale_term)
-      return stale;
-    if (o.what == store::outcome::status::predicate_failed)
-      return std::nullopt;
-    auto out = done;
-    out.version = o.first;
-    return out;
-  };
-  return step{write{std::move(tx), std::move(answer)}};
+                     .key = std::string{pod.whole->key},
+                     .value = bound_bytes(pod, node)});
+  return finish_created(c, std::move(tx));
 }
 
 } // namespace troupe::pipeline

@@ -21,9 +21,12 @@ std::string cannot_handle(const schema::resource& of, std::string_view why) {
 }
 
 /// What strict decoding finds, in Kubernetes' words.
-std::vector<std::string> strict_errors(const schema::resource& of, const json& tree,
+std::vector<std::string> strict_errors(const context& c, const schema::resource& of,
+                                       const json& tree,
                                        const std::vector<std::string>& duplicates) {
   std::vector<std::string> out;
+  if (c.request.options.fields == api::validation::ignore)
+    return out;
   for (const auto& path : duplicates)
     out.push_back("duplicate field \"" + path + "\"");
   for (const auto& path : schema::unknown_fields(*of.of, tree))
@@ -79,9 +82,11 @@ result<void> check_kind(const schema::resource& of, json& tree) {
 result<json> read(const context& c, const schema::resource* of,
                   std::vector<std::string>* duplicates) {
   const auto& body = c.request.body;
-  auto expected = of ? " (must be of type " + std::string{of->kind} + ")" : std::string{};
+  auto expected = [of] {
+    return of ? " (must be of type " + std::string{of->kind} + ")" : std::string{};
+  };
   if (body.empty())
-    return bad_request("the body of the request is empty" + expected);
+    return bad_request("the body of the request is empty" + expected());
   if (of && of->custom && c.request.body_as == api::media::protobuf)
     return failure{.reason = reason::unsupported_media_type,
                    .message = "the body of the request was in an unknown format - accepted media "
@@ -91,13 +96,17 @@ result<json> read(const context& c, const schema::resource* of,
                 ? codec::from_protobuf(*c.env.catalog, body)
                 : codec::read_json(body, duplicates);
   if (!tree && tree.error().reason == reason::bad_request)
-    return bad_request("the object provided is unrecognized" + expected + ": "
+    return bad_request("the object provided is unrecognized" + expected() + ": "
                        + tree.error().message);
   return tree;
 }
 
-void finish_shape(context& c, const schema::resource& of, json& tree) {
-  schema::prune(*of.of, tree);
+/// `odd`: what strict decoding found, if it was asked.
+void finish_shape(context& c, const schema::resource& of, json& tree,
+                  const std::vector<std::string>& odd) {
+  c.warnings.insert(c.warnings.end(), odd.begin(), odd.end());
+  if (!odd.empty() || c.request.options.fields == api::validation::ignore)
+    schema::prune(*of.of, tree);
   schema::normalize(*of.of, tree);
   if (auto twice = rules::merge_owners(tree["metadata"]); !twice.empty())
     c.warnings.push_back(
@@ -121,13 +130,10 @@ result<json> decode_body(context& c, const schema::resource& of) {
                        + std::string{of.kind} + "): it is not an object");
   CHECK_RETURN(check_kind(of, tree));
   CHECK_RETURN(check_shape(of, tree));
-  if (c.request.options.fields != api::validation::ignore) {
-    auto errors = strict_errors(of, tree, duplicates);
-    if (!errors.empty() && c.request.options.fields == api::validation::strict)
-      return bad_request(cannot_handle(of, "strict decoding error: " + joined(errors)));
-    c.warnings.insert(c.warnings.end(), errors.begin(), errors.end());
-  }
-  finish_shape(c, of, tree);
+  auto errors = strict_errors(c, of, tree, duplicates);
+  if (!errors.empty() && c.request.options.fields == api::validation::strict)
+    return bad_request(cannot_handle(of, "strict decoding error: " + joined(errors)));
+  finish_shape(c, of, tree, errors);
   return tree;
 }
 
@@ -143,13 +149,10 @@ result<void> check_patched(context& c, const schema::resource& of, json& tree, c
     return bad_request("a patch cannot change apiVersion or kind");
   if (auto shape = check_shape(of, tree); !shape)
     return refuse(shape.error().message);
-  if (c.request.options.fields != api::validation::ignore) {
-    auto errors = strict_errors(of, tree, {});
-    if (!errors.empty() && c.request.options.fields == api::validation::strict)
-      return refuse("strict decoding error: " + joined(errors));
-    c.warnings.insert(c.warnings.end(), errors.begin(), errors.end());
-  }
-  finish_shape(c, of, tree);
+  auto errors = strict_errors(c, of, tree, {});
+  if (!errors.empty() && c.request.options.fields == api::validation::strict)
+    return refuse("strict decoding error: " + joined(errors));
+  finish_shape(c, of, tree, errors);
   return {};
 }
 

@@ -5,6 +5,7 @@
 #include "actors/api/rules/cel_rules.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "actors/api/rules/rules.hpp"
+#include "config/api/tree.hpp"
 #include "config/schema/conversion.hpp"
 #include "config/schema/walk.hpp"
 #include "config/versions/versions.hpp"
@@ -75,9 +76,10 @@ bool counts_generation(const schema::resource& of) {
 bool spec_differs(const json& a, const json& b) {
   auto rest = [](const json& tree) {
     std::vector<std::pair<std::string_view, const json*>> out;
-    for (auto at = tree.begin(); at != tree.end(); ++at)
-      if (at.key() != "metadata" && at.key() != "status")
-        out.emplace_back(at.key(), &*at);
+    out.reserve(tree.size());
+    for (const auto& [name, part] : api::members_of(tree))
+      if (const std::string_view key = name; key != "metadata" && key != "status")
+        out.emplace_back(key, &part);
     return out;
   };
   auto left = rest(a);

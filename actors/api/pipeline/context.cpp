@@ -1,6 +1,5 @@
 #include "actors/api/pipeline/context.hpp"
 
-#include "actors/api/pipeline/answer.hpp"
 #include "actors/api/pipeline/conversion.hpp"
 #include "actors/api/pipeline/definitions.hpp"
 #include "config/codec/json.hpp"
@@ -34,13 +33,6 @@ failure conflict(const context& c, std::string_view name, std::string_view why) 
                      + std::string{why.empty() ? "the object has been modified; please apply your "
                                                  "changes to the latest version and try again"
                                                : why}};
-}
-
-api::response scope_ended(const context& c) {
-  return api::status_of({.reason = reason::unavailable,
-                         .message = "writing " + subject(c.of, c.request.name)
-                                    + ": the leader scope that wrote it has ended"},
-                        c.request);
 }
 
 failure bad_request(std::string message) {
@@ -119,37 +111,6 @@ result<void> require_namespace(context& c, store::transaction& tx) {
   }
   tx.when.push_back(store::unchanged(*record));
   return {};
-}
-
-step finish(context& c, object_write w) {
-  form shown{c.env.catalog, &c.of, c.of.of, c.request.answer, c.env.now};
-  auto stored_form = &version_for(shown) == &c.stored;
-  // what is stored is what is shown, when the versions are the same
-  auto stored = stored_form && w.changes && w.what.then.front().what == store::operation::kind::put;
-  auto body = share(stored        ? w.what.then.front().value
-                    : stored_form ? stored_bytes(c, w.tree, w.owners)
-                                  : api::encode(w.tree, w.owners));
-  auto respond = [shown, body, warnings = c.warnings, code = w.code](revision version) {
-    auto out = answer_object(shown, *body, version, code);
-    out.warnings = warnings;
-    return out;
-  };
-  auto conflicted = w.client_version
-                      ? std::optional{api::status_of(conflict(c, c.request.name), c.request)}
-                      : std::nullopt;
-  auto stale = c.request.fence ? std::optional{scope_ended(c)} : std::nullopt;
-  rely_on_definition(c, w.what);
-  w.what.fence = c.request.fence;
-  w.what.cause = c.request.cause;
-  auto answer = [=, changes = w.changes,
-                 before = w.before](const store::outcome& o) -> std::optional<api::response> {
-    if (o.what == store::outcome::status::stale_term)
-      return stale;
-    if (o.what == store::outcome::status::predicate_failed)
-      return o.failed == 0 ? conflicted : std::nullopt;
-    return respond(changes && o.first != revision{} ? o.first : before);
-  };
-  return write{std::move(w.what), std::move(answer), c.contended};
 }
 
 } // namespace troupe::pipeline

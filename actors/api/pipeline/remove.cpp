@@ -6,10 +6,13 @@
 #include "actors/api/pipeline/configured.hpp"
 #include "actors/api/pipeline/conversion.hpp"
 #include "actors/api/pipeline/definitions.hpp"
+#include "actors/api/pipeline/finish.hpp"
 #include "actors/api/pipeline/list.hpp"
+#include "actors/api/pipeline/splice.hpp"
 #include "actors/api/pipeline/update.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "config/api/peek.hpp"
+#include "config/api/tree.hpp"
 
 #include <algorithm>
 #include <array>
@@ -19,6 +22,7 @@ namespace {
 
 constexpr std::string_view foreground = "foregroundDeletion";
 constexpr std::string_view orphan = "orphan";
+constexpr std::array head_members{"apiVersion", "kind", "metadata"};
 
 bool is_core(const context& c, std::string_view plural) {
   return c.of.group.empty() && c.of.plural == plural;
@@ -149,11 +153,29 @@ result<found> fetch_doomed(const context& c) {
   return found{c.view.get(c.key_in(c.request.ns, c.request.name)), std::move(tree), {}};
 }
 
+/// Whether all behind the metadata stays as it is stored, and is shown so.
+bool changes_head_only(const context& c, const found& old) {
+  if (c.sub || !c.built_in() || !speaks_stored(c) || is_core(c, "namespaces") || is_definition(c))
+    return false;
+  auto head = R"({"apiVersion":")" + c.of.api_version() + R"(","kind":")" + std::string{c.of.kind}
+              + R"(","metadata":{)";
+  return old.record->value.starts_with(head)
+         && old.tree.size() > head_members.size(); // not so of what fetch_doomed() makes up
+}
+
+json head_of(const json& tree) {
+  json out;
+  for (const char* key : head_members)
+    out[key] = rules::member(tree, key);
+  return out;
+}
+
 } // namespace
 
 result<removal> plan_removal(context& c, const found& old, const api::options& o,
                              store::transaction& tx) {
-  auto tree = old.tree;
+  const auto head_only = changes_head_only(c, old);
+  auto tree = head_only ? head_of(old.tree) : old.tree;
   auto name = tree["metadata"].value("name", "");
   CHECK_RETURN(check_preconditions(c, old, o, name));
   std::string key{old.record->key};
@@ -162,7 +184,7 @@ result<removal> plan_removal(context& c, const found& old, const api::options& o
     CHECK_RETURN(mutate_sent(c, admission::operation::remove, nullptr, &old.tree));
   CHECK_RETURN(validate_admission(c, admission::operation::remove, nullptr, &old.tree, tx));
   auto going = tree["metadata"].contains("deletionTimestamp");
-  auto grace = grace_of(c, tree, o);
+  auto grace = grace_of(c, old.tree, o);
   set_propagation(c, tree["metadata"], o);
   if (is_core(c, "namespaces")) {
     CHECK_RETURN(mark_namespace(c, tree));
@@ -173,37 +195,49 @@ result<removal> plan_removal(context& c, const found& old, const api::options& o
     if (is_definition(c))
       hold_for_objects(tree, c.env.now);
   }
-  removal out{.owners = std::string{old.owners}, .version = old.version()};
+  removal out{.version = old.version()};
   if (ready_to_go(c, tree)) {
     out.gone = true;
     tx.then.push_back({.what = store::operation::kind::erase, .key = key, .value = {}});
     CHECK_RETURN(allocate(c, nullptr, &old.tree, tx));
     // what nothing held goes as it was: no trace of a deletion that took no time
-    out.tree = going ? std::move(tree) : old.tree;
+    if (!head_only)
+      out.tree = going ? std::move(tree) : json(old.tree);
+    else if (going)
+      out.bytes = share(with_head(old.record->value, tree, old.owners));
+    else
+      out.bytes = store::shared_value(old.record);
     return out;
   }
-  if (auto bytes = stored_bytes(c, tree, old.owners); bytes != old.record->value)
-    tx.then.push_back({.what = store::operation::kind::put, .key = key, .value = std::move(bytes)});
+  auto bytes =
+    head_only ? with_head(old.record->value, tree, old.owners) : stored_bytes(c, tree, old.owners);
+  if (head_only)
+    out.bytes = share(bytes);
   else
-    out.changes = false;
-  out.tree = std::move(tree);
+    out.tree = std::move(tree);
+  out.changes = bytes != old.record->value;
+  if (out.changes)
+    tx.then.push_back({.what = store::operation::kind::put, .key = key, .value = std::move(bytes)});
   return out;
 }
 
 result<step> remove_object(context& c) {
   const auto& options = c.request.options;
   OR_RETURN(auto old, fetch_doomed(c));
+  const api::tree_guard guard{old.tree};
   object_write w{.before = old.version(),
                  .client_version = options.precondition_version.has_value()};
   OR_RETURN(auto plan, plan_removal(c, old, options, w.what));
   w.changes = plan.changes;
   w.tree = std::move(plan.tree);
-  w.owners = std::move(plan.owners);
+  if (!plan.bytes)
+    w.owners = old.owners;
+  auto outcome =
+    plan.bytes ? finish_showing(c, std::move(w), std::move(plan.bytes)) : finish(c, std::move(w));
   if (!plan.gone || returns_object(c))
-    return finish(c, std::move(w));
-  auto done = api::status_success(c.request, w.tree["metadata"].value("uid", ""));
+    return outcome;
+  auto done = api::status_success(c.request, old.tree["metadata"].value("uid", ""));
   done.warnings = c.warnings;
-  auto outcome = finish(c, std::move(w));
   if (auto* made = std::get_if<write>(&outcome))
     made->answer = [done, inner = std::move(made->answer)](
                      const store::outcome& o) -> std::optional<api::response> {

@@ -7,7 +7,7 @@ namespace troupe::pipeline {
 
 struct removal {
   json tree;          // what the client is shown
-  std::string owners; // its managedFields
+  shared_bytes bytes; // the same, in the place of `tree`; null: it is to be encoded
   revision version{}; // of the object before
   bool gone = false;  // erased; else it stays, marked
   bool changes = true;

@@ -1,5 +1,6 @@
 #include "actors/api/pipeline/size.hpp"
 
+#include "config/api/tree.hpp"
 #include "config/codec/json.hpp"
 
 #include <algorithm>
@@ -31,7 +32,10 @@ std::size_t allowed_size(const context& c, const size_limit& limit, std::size_t 
 
 std::size_t count_parts(const json& tree) {
   std::size_t count = 1;
-  for (const auto& part : tree)
+  for (const auto& [name, part] : api::members_of(tree))
+    if (part.is_structured())
+      count += count_parts(part);
+  for (const auto& part : api::elements_of(tree))
     if (part.is_structured())
       count += count_parts(part);
   return count;

@@ -58,7 +58,7 @@ void spell_members(const schema::type& of, json& now, const json& old) {
 void keep_spelling(const schema::resource& of, json& tree, const json& old) {
   if (of.custom != nullptr || (of.version != "v1" && of.version != "v2"))
     return;
-  for (const auto& [key, part] : tree.items())
+  for (auto& [key, part] : tree.get_ref<json::object_t&>())
     if (const auto* f = of.of->find(key);
         f != nullptr && key != "metadata" && key != "status" && part != rules::member(old, key))
       spell_as(*f->of, part, rules::member(old, key));

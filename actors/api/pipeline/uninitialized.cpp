@@ -2,14 +2,29 @@
 
 #include "config/api/peek.hpp"
 
-#include <cstring>
-
 namespace troupe::pipeline {
 
+namespace {
+
+/// False: surely not. The members of canonical metadata are sorted, so only the first few are read.
+bool may_have_initializers(std::string_view body) {
+  constexpr std::string_view head = R"(,"metadata":{)";
+  auto at = body.find(head);
+  if (at == body.npos)
+    return true;
+  for (at += head.size(); at + 1 < body.size() && body[at] == '"' && body[at + 1] <= 'i';) {
+    if (body[at + 1] == 'i')
+      return true;
+    at = api::skip_value(body, api::skip_value(body, at) + 1) + 1;
+  }
+  return false;
+}
+
+} // namespace
+
 veil veil_of(std::string_view body) {
-  constexpr std::string_view mark = R"("initializers":{)"; // found much faster than by peeking
-  if (!memmem(body.data(), body.size(), mark.data(), mark.size())
-      || !api::peek_raw(body, {"metadata", "initializers"}))
+  if (!may_have_initializers(body)
+      || !api::peek_raw(body, {"metadata", "initializers"}).value_or("").starts_with('{'))
     return veil::none;
   return api::peek_raw(body, {"metadata", "ownerReferences"}) ? veil::owned : veil::whole;
 }

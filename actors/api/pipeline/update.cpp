@@ -14,6 +14,7 @@
 #include "actors/api/pipeline/strategy.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "actors/api/rules/rules.hpp"
+#include "config/api/tree.hpp"
 
 #include <charconv>
 #include <map>
@@ -21,18 +22,21 @@
 namespace troupe::pipeline {
 namespace {
 
-void copy_member(json& to, const json& from, const char* key) {
-  if (auto at = from.find(key); at != from.end())
-    to[key] = *at;
-  else
-    to.erase(key);
+void copy_member(json& to, const json& from, std::string_view key) {
+  const auto* theirs = api::member_at(from, key);
+  auto* mine = api::member_at(to, key);
+  if (theirs != nullptr)
+    (mine != nullptr ? *mine : to[std::string{key}]) = *theirs;
+  else if (mine != nullptr)
+    to.erase(std::string{key});
 }
 
 json all_but(const json& tree, std::string_view left_out) {
   auto out = json::object();
-  for (auto at = tree.begin(); at != tree.end(); ++at)
-    if (at.key() != left_out)
-      out.emplace(at.key(), *at);
+  auto& members = out.get_ref<json::object_t&>();
+  for (const auto& member : api::members_of(tree))
+    if (member.first != left_out)
+      members.insert(members.end(), member);
   return out;
 }
 
@@ -65,6 +69,7 @@ void confine(const context& c, json& tree, const json& old) {
     return;
   }
   auto wanted = std::move(tree);
+  const api::tree_guard guard{wanted};
   if (name == "status") {
     tree = all_but(old, "status");
     if (auto status = wanted.find("status"); status != wanted.end())
@@ -116,8 +121,8 @@ void keep_system_fields(const context& c, json& tree, const json& old) {
   for (const char* key : {"resourceVersion", "selfLink", "managedFields"})
     meta.erase(key);
   for (const char* key : {"labels", "annotations", "finalizers", "ownerReferences"})
-    if (auto at = meta.find(key); at != meta.end() && at->empty())
-      meta.erase(at);
+    if (const auto* list = api::member_at(meta, key); list != nullptr && list->empty())
+      meta.erase(key);
   count_generation(c, tree, old);
 }
 
@@ -239,6 +244,7 @@ result<step> update_object(context& c) {
   if (!c.sub && made_by_update(c.of) && !c.view.get(c.key()))
     return create_by_update(c, std::move(tree));
   OR_RETURN(auto old, fetch(c, c.request.ns, c.request.name));
+  const api::tree_guard guard{old.tree};
   OR_RETURN(auto version, version_in(tree));
   if (!version && needs_version(c.of)) {
     rules::field_errors errors;
@@ -287,6 +293,8 @@ result<step> patch_object(context& c) {
     return apply_object(c);
   OR_RETURN(auto document, parse_body(c, nullptr));
   OR_RETURN(auto old, fetch(c, c.request.ns, c.request.name));
+  const api::tree_guard document_guard{document};
+  const api::tree_guard old_guard{old.tree};
   auto current = passes_spec_by(c, document) ? all_but(old.tree, "spec") : old.tree;
   current["metadata"]["resourceVersion"] = to_string(old.version());
   if (!old.owners.empty() && mentions_owners(c, document))
