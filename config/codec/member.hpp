@@ -1,6 +1,8 @@
 // The one null-safe way into a JSON tree. Calls nest: member(member(pod, "spec"), "nodeName").
 #pragma once
 
+#include "config/api/tree.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <string_view>
@@ -15,8 +17,8 @@ inline const nlohmann::json& null_json() {
 
 /// Null when `tree` is no object or has no such member. Valid as long as `tree` is.
 inline const nlohmann::json& member(const nlohmann::json& tree, std::string_view key) {
-  const auto found = tree.find(key); // the end for anything but an object
-  return found == tree.end() ? null_json() : *found;
+  const auto* found = api::member_at(tree, key);
+  return found == nullptr ? null_json() : *found;
 }
 
 } // namespace troupe::codec
