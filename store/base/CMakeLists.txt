@@ -1,1 +1,3 @@
-troupe_module(store_base SOURCES check.cpp hash.cpp index.cpp index_build.cpp record.cpp USES config_base)
+troupe_module(store_base
+  SOURCES check.cpp derived.cpp excerpt.cpp filing.cpp hash.cpp index.cpp index_build.cpp record.cpp
+  USES config_base)

@@ -2,6 +2,7 @@
 
 #include "config/base/effort.hpp"
 #include "store/base/index_node.hpp"
+#include "store/base/resident.hpp"
 
 #include <limits>
 
@@ -233,19 +234,20 @@ template <class Visit> bool walk(const node* n, std::string_view from, const Vis
   return true;
 }
 
-class index_view : public view {
+class index_view : public resident_view {
 public:
-  index_view(record_index records, revision at) : records_(std::move(records)), at_(at) {}
+  index_view(resident of, revision at) : of_(std::move(of)), at_(at) {}
 
   revision at() const override { return at_; }
-  record_ptr get(std::string_view key) const override { return records_.find(key); }
+  record_ptr get(std::string_view key) const override { return of_.records.find(key); }
   void scan(const range& r, const std::function<bool(const record_ptr&)>& visit) const override {
-    records_.scan(r, visit);
+    of_.records.scan(r, visit);
   }
-  std::uint64_t count(std::string_view prefix) const override { return records_.count(prefix); }
+  std::uint64_t count(std::string_view prefix) const override { return of_.records.count(prefix); }
+  const resident* in_memory() const override { return &of_; }
 
 private:
-  record_index records_;
+  resident of_;
   revision at_;
 };
 
@@ -329,7 +331,13 @@ void record_index::scan(const range& r, const std::function<bool(const record_pt
 }
 
 view_ptr make_view(record_index records, revision at) {
-  return std::make_shared<index_view>(std::move(records), at);
+  return make_view(std::move(records), at, nullptr);
+}
+
+view_ptr make_view(record_index records, revision at, const view_ptr& sibling) {
+  const auto* known = sibling ? resident_of(*sibling) : nullptr;
+  auto derived = known != nullptr ? known->derived : make_derived_states();
+  return std::make_shared<index_view>(resident{std::move(records), std::move(derived)}, at);
 }
 
 } // namespace troupe::store

@@ -1,4 +1,4 @@
-// The two kinds of node of the record index. Private to index*.cpp.
+// The two kinds of node of the record index. Private to index*.cpp and excerpt.cpp.
 #pragma once
 
 #include "store/base/index.hpp"
@@ -11,6 +11,7 @@ namespace troupe::store {
 
 struct record_index::node {
   explicit node(bool leaf) : is_leaf(leaf) {}
+  static const link& root_of(const record_index& of) { return of.root_; }
   std::atomic<std::uint32_t> refs{1};
   const bool is_leaf;
   std::uint16_t size = 0; // of its entries; 1 to `most`, `most + 1` while it is being split

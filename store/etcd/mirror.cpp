@@ -1,5 +1,6 @@
 #include "store/etcd/mirror.hpp"
 
+#include "store/base/resident.hpp"
 #include "store/etcd/translate.hpp"
 
 #include <algorithm>
@@ -110,7 +111,7 @@ mirrored mirror::take(news&& what) {
     first = end;
   }
   if (at_ != current_->at())
-    current_ = store::make_view(records_, at_);
+    current_ = store::make_view(records_, at_, current_);
   if (unkept_ >= limits_.stride) {
     unkept_ = 0;
     states_.push_back({at_, records_});
@@ -198,7 +199,7 @@ store::view_ptr mirror::past(revision at) const {
   };
   for (auto it = after(upto), end = after(at); it != end;)
     undo(records, **--it);
-  return store::make_view(std::move(records), at);
+  return store::make_view(std::move(records), at, current_);
 }
 
 } // namespace troupe::etcd

@@ -1,31 +1,43 @@
 #include "store/mvcc/opened.hpp"
 
+#include "store/base/resident.hpp"
+
+#include <optional>
 #include <stdexcept>
 
 namespace troupe::mvcc {
 namespace {
 
-class opened_view final : public view {
+record_ptr opened_or_thrown(const record_ptr& r, const seal::keyring_ptr& keys) {
+  auto out = opened(r, keys);
+  if (!out)
+    throw std::runtime_error(out.error().message); // the asker's actor fails, not the data
+  return std::move(*out);
+}
+
+class opened_view final : public store::resident_view {
 public:
-  opened_view(view_ptr of, seal::keyring_ptr keys) : of_(std::move(of)), keys_(std::move(keys)) {}
+  opened_view(view_ptr of, seal::keyring_ptr keys) : of_(std::move(of)), keys_(std::move(keys)) {
+    if (const auto* sealed = store::resident_of(*of_))
+      memory_ = store::resident{sealed->records, sealed->derived, [keys = keys_](const auto& r) {
+                                  return opened_or_thrown(r, keys);
+                                }};
+  }
 
   revision at() const override { return of_->at(); }
-  record_ptr get(std::string_view key) const override { return open(of_->get(key)); }
+  record_ptr get(std::string_view key) const override {
+    return opened_or_thrown(of_->get(key), keys_);
+  }
   void scan(const range& r, const std::function<bool(const record_ptr&)>& visit) const override {
-    of_->scan(r, [&](const record_ptr& each) { return visit(open(each)); });
+    of_->scan(r, [&](const record_ptr& each) { return visit(opened_or_thrown(each, keys_)); });
   }
   std::uint64_t count(std::string_view prefix) const override { return of_->count(prefix); }
+  const store::resident* in_memory() const override { return memory_ ? &*memory_ : nullptr; }
 
 private:
-  record_ptr open(record_ptr r) const {
-    auto out = opened(std::move(r), keys_);
-    if (!out)
-      throw std::runtime_error(out.error().message); // the asker's actor fails, not the data
-    return std::move(*out);
-  }
-
   view_ptr of_;
   seal::keyring_ptr keys_;
+  std::optional<store::resident> memory_;
 };
 
 } // namespace

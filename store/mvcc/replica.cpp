@@ -1,6 +1,7 @@
 #include "store/mvcc/replica.hpp"
 
 #include "config/base/invariant.hpp"
+#include "store/base/resident.hpp"
 #include "store/base/wire.hpp"
 #include "store/mvcc/opened.hpp"
 #include "store/mvcc/rows.hpp"
@@ -97,7 +98,7 @@ result<void> replica_state::check_after_log(machine_state ahead) const {
 
 void replica_state::publish(machine_state next) {
   state_ = std::move(next);
-  current_ = make_view(state_.records, state_.facts.last);
+  current_ = make_view(state_.records, state_.facts.last, current_);
   if (options_.keys || unreadable_)
     current_ = mvcc::opened(current_, options_.keys);
 }

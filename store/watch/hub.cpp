@@ -1,5 +1,6 @@
 #include "store/watch/hub.hpp"
 
+#include "config/base/effort.hpp"
 #include "config/base/invariant.hpp"
 #include "store/watch/prefixes.hpp"
 
@@ -181,6 +182,7 @@ void watch_hub::read_on(watcher& w, watch_plan& plan) {
     auto full = room == 0;
     auto batch = std::make_shared<watch_batch>();
     for (; at < window_.size() && !full; ++at) {
+      effort::visited();
       const auto& next = *window_[at];
       auto goes_on = next.at == position; // a position is a revision: what shares one goes together
       if (!goes_on && batch->changes.size() >= room)
