@@ -48,4 +48,28 @@ std::vector<std::vector<std::string>> required_keys(std::string_view ns, const l
   return out;
 }
 
+label_selector required_values(const label_selector& labels, const field_selector& fields) {
+  label_selector out;
+  for (const auto& r : fields.all)
+    if (r.equal)
+      out.all.push_back({"." + r.field, label_requirement::test::in, {r.value}});
+  std::ranges::stable_partition(out.all, [](const auto& r) { return r.key == node_name_key; });
+  for (const auto& r : labels.all)
+    if (r.what == label_requirement::test::in)
+      out.all.push_back(r);
+  return out;
+}
+
+value_reader values_under(std::string_view key, std::string_view group, std::string_view plural) {
+  if (is_field_key(key))
+    return [field = std::string{key.substr(1)}, of_group = std::string{group},
+            of_plural = std::string{plural}](std::string_view body) {
+      return std::vector{field_value(body, of_group, of_plural, field)};
+    };
+  return [label = std::string{key}](std::string_view body) {
+    auto raw = peek_raw(body, {"metadata", "labels", label});
+    return raw ? std::vector{peek_text(*raw, {})} : std::vector<std::string>{};
+  };
+}
+
 } // namespace troupe::api

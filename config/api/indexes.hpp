@@ -5,6 +5,7 @@
 #include "config/api/object.hpp"
 #include "config/api/selector.hpp"
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,5 +29,20 @@ std::string label_key(std::string_view ns, std::string_view label, std::string_v
 /// object of `ns` that the selector matches is filed under exactly one key of each. Empty for a
 /// selector without such a requirement.
 std::vector<std::vector<std::string>> required_keys(std::string_view ns, const label_selector& s);
+
+// The API looks objects up by the one label or field that a request names, and does not parse them
+// for it. A field is named like a label with a dot in front, which no label has.
+
+/// The index `node`, as such a key.
+inline constexpr std::string_view node_name_key = ".spec.nodeName";
+inline bool is_field_key(std::string_view key) { return key.starts_with('.'); }
+
+/// The requirements of both selectors that name values: the node first, then fields, then labels.
+label_selector required_values(const label_selector& labels, const field_selector& fields);
+
+/// Reads the label or field `key` from a canonical body: one value, or none for an absent label.
+/// An absent field has the empty value. `group` and `plural` name the kind.
+using value_reader = std::function<std::vector<std::string>(std::string_view body)>;
+value_reader values_under(std::string_view key, std::string_view group, std::string_view plural);
 
 } // namespace troupe::api

@@ -1,6 +1,6 @@
 # Pure code, as the pipeline that it is plugged into.
 troupe_module(api_admission
-  SOURCES chain.cpp parts.cpp amounts.cpp quota.cpp
+  SOURCES chain.cpp parts.cpp amounts.cpp quota.cpp quota_count.cpp
           always_pull_images.cpp certificate_approval.cpp certificate_signing.cpp
           certificate_subject_restriction.cpp default_ingress_class.cpp default_storage_class.cpp
           default_toleration_seconds.cpp deny_service_external_ips.cpp

@@ -1,5 +1,6 @@
 // Priority: a pod's class becomes its number, and there is one default class.
 #include "actors/api/admission/parts.hpp"
+#include "store/base/filing.hpp"
 
 namespace troupe::admission {
 namespace {
@@ -26,23 +27,26 @@ priority_value priority_of(const json& tree) {
           .preemption = tree.value("preemptionPolicy", "PreemptLowerPriority")};
 }
 
+/// One empty term for a class that may be marked as the default.
+std::vector<std::string> default_mark(std::string_view body) {
+  return std::vector<std::string>(body.find("\"globalDefault\":true") == body.npos ? 0 : 1);
+}
+
 /// The class marked as the default, with the predicate that it stays so; of several the lowest.
 priority_value default_priority(admission& a) {
   priority_value out;
   store::record_ptr best;
-  a.view.scan({.prefix = prefix_of(group, "priorityclasses"), .from = {}, .limit = 0},
-              [&](const store::record_ptr& record) {
-                if (record->value.find("\"globalDefault\":true") == std::string::npos)
-                  return true;
-                auto tree = json::parse(record->value, nullptr, false);
-                if (!tree.is_object() || !tree.value("globalDefault", false))
-                  return true;
-                if (auto p = priority_of(tree); !best || p.value < out.value) {
-                  out = std::move(p);
-                  best = record;
-                }
-                return true;
-              });
+  const store::filing by{prefix_of(group, "priorityclasses"), "by default", default_mark};
+  store::scan_filed(a.view, by, std::vector<std::string>(1), [&](const store::record_ptr& record) {
+    auto tree = default_mark(record->value).empty() ? json() : read_tree(record->value);
+    if (!tree.is_object() || !tree.value("globalDefault", false))
+      return true;
+    if (auto p = priority_of(tree); !best || p.value < out.value) {
+      out = std::move(p);
+      best = record;
+    }
+    return true;
+  });
   if (best)
     a.write.when.push_back(store::unchanged(*best));
   return out;

@@ -58,10 +58,7 @@ bool running(const json& pod, instant now) {
   auto phase = text_of(member(pod, "status"), "phase");
   if (phase == "Succeeded" || phase == "Failed")
     return false;
-  const auto& meta = member(pod, "metadata");
-  auto ends = api::parse_time(text_of(meta, "deletionTimestamp"));
-  auto grace = rules::number_of(meta, "deletionGracePeriodSeconds");
-  return !ends || !grace || now <= *ends + std::chrono::seconds{*grace};
+  return now <= charged_until(pod);
 }
 
 amounts of_service(const json& service) {
@@ -136,7 +133,8 @@ bool holds(const json& pod, const std::string& scope, const std::string& op, con
   return (op == "DoesNotExist") == name.empty();
 }
 
-/// The kind whose objects a resource is a count of; nothing: it is another measure.
+} // namespace
+
 std::optional<counted_kind> counted_by(std::string_view name) {
   for (std::string_view plain :
        {"configmaps", "secrets", "replicationcontrollers", "resourcequotas"})
@@ -151,7 +149,12 @@ std::optional<counted_kind> counted_by(std::string_view name) {
   return counted_kind{name.substr(dot + 1), name.substr(0, dot)};
 }
 
-} // namespace
+instant charged_until(const json& pod) {
+  const auto& meta = member(pod, "metadata");
+  auto ends = api::parse_time(text_of(meta, "deletionTimestamp"));
+  auto grace = rules::number_of(meta, "deletionGracePeriodSeconds");
+  return ends && grace ? *ends + std::chrono::seconds{*grace} : instant::max();
+}
 
 std::string count_name(const counted_kind& of) {
   return "count/" + std::string{of.plural} + (of.group.empty() ? "" : "." + std::string{of.group});
@@ -219,40 +222,6 @@ std::string missing_amounts(const json& pod, const std::vector<std::string>& nam
     out += (out.empty() ? "must specify " : "; ") + name + " for: ";
     for (const auto& c : containers)
       out += (c == *containers.begin() ? "" : ",") + c;
-  }
-  return out;
-}
-
-amounts used_in(const store::view& view, std::string_view ns, const json& quota, instant now) {
-  amounts out;
-  auto hard = amounts_of(member(member(quota, "spec"), "hard"));
-  auto scoped = !member(member(quota, "spec"), "scopes").empty()
-                || member(member(quota, "spec"), "scopeSelector").is_object();
-  for (const auto& [name, bound] : hard) {
-    out[name] = api::quantity::of(0, bound.how());
-    auto kind = counted_by(name);
-    if (kind && !scoped) // only pods have scopes, and those are looked at one by one
-      out[name] = api::quantity::of(
-        static_cast<std::int64_t>(view.count(prefix_of(kind->group, kind->plural, ns))));
-  }
-  for (std::string_view plural : {"pods", "services", "persistentvolumeclaims"}) {
-    counted_kind of{"", plural};
-    auto mine = std::any_of(hard.begin(), hard.end(), [&](const auto& h) {
-      return counts(of, h.first) && (scoped || !counted_by(h.first));
-    });
-    if (!mine)
-      continue;
-    view.scan({.prefix = prefix_of("", plural, ns), .from = {}, .limit = 0},
-              [&](const store::record_ptr& record) {
-                auto tree =
-                  read_tree(api::without(record->value, api::managed_fields(record->value)));
-                if (!tree.is_object() || !in_scope(quota, of, tree))
-                  return true;
-                for (const auto& [name, amount] : usage_of(of, tree, now))
-                  if (auto at = out.find(name); at != out.end() && (scoped || !counted_by(name)))
-                    at->second += amount;
-                return true;
-              });
   }
   return out;
 }

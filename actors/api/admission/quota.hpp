@@ -25,6 +25,12 @@ std::string count_name(const counted_kind& of);
 /// Whether an object of the kind may use of the resource that a quota names.
 bool counts(const counted_kind& of, std::string_view name);
 
+/// The kind whose objects a resource is a count of; nothing: it is another measure.
+std::optional<counted_kind> counted_by(std::string_view name);
+
+/// The last moment at which a pod that is being deleted uses what it asked for; else
+/// instant::max().
+instant charged_until(const nlohmann::json& pod);
 /// What an object uses: of a pod that has ended its count only.
 amounts usage_of(const counted_kind& of, const nlohmann::json& object, instant now);
 

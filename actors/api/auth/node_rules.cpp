@@ -1,5 +1,6 @@
 #include "actors/api/auth/node_rules.hpp"
 
+#include "actors/api/auth/node_pods.hpp"
 #include "actors/api/auth/pod_references.hpp"
 #include "config/api/peek.hpp"
 #include "config/api/selector.hpp"
@@ -108,19 +109,9 @@ decision volumes(const attributes& a, text node, const store::view& view) {
 /// Those of its pods, and those that CSI drivers need on the node for its pods' volumes.
 decision node_secrets(const attributes& a, text node, const store::view& view) {
   auto out = referenced(a, node, view, reference::secret);
-  if (out.allowed || a.verb != "get" || !a.subresource.empty() || a.name.empty())
+  if (out.allowed || !reads(a.verb) || !a.subresource.empty() || a.ns.empty() || a.name.empty())
     return out;
-  view.scan({.prefix = "/registry/core/persistentvolumes/", .from = {}, .limit = 0},
-            [&](const store::record_ptr& volume) {
-              text body = volume->value;
-              for (text ref : {"nodeStageSecretRef", "nodePublishSecretRef", "nodeExpandSecretRef"})
-                if (api::peek_text(body, {"spec", "csi", ref, "name"}) == a.name
-                    && api::peek_text(body, {"spec", "csi", ref, "namespace"}) == a.ns
-                    && volume_serves(body, node, view))
-                  out = yes();
-              return !out.allowed;
-            });
-  return out;
+  return volumes_need_secret(view, node, a.ns, a.name) ? yes() : out;
 }
 
 decision tokens(const attributes& a, text node, const store::view& view) {

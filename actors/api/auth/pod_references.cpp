@@ -1,12 +1,11 @@
 #include "actors/api/auth/pod_references.hpp"
 
-#include "actors/api/auth/node_rules.hpp"
+#include "actors/api/auth/node_pods.hpp"
 #include "config/api/peek.hpp"
 #include "config/codec/json.hpp"
 
 #include <nlohmann/json.hpp>
 
-#include <unordered_map>
 #include <utility>
 
 namespace troupe::authz {
@@ -66,73 +65,20 @@ bool claims(const json& pod, const json& volume, text name) {
              && pod_name.get<std::string>() + "-" + own.get<std::string>() == name);
 }
 
-/// What a node asks for.
-struct wish {
-  text node;
-  reference what;
-  text name;
-};
-
-bool justifies(const store::record_ptr& pod, const wish& w) {
-  if (!is_bound(pod, w.node)
-      || api::peek_raw(pod->value, {"metadata", "annotations", "kubernetes.io/config.mirror"}))
-    return false;
-  if (w.what == reference::config_map && w.name == root_ca)
+bool justifies(const store::record& pod, reference what, text wanted) {
+  if (what == reference::config_map && wanted == root_ca)
     return true;
-  if (w.what == reference::account)
-    return api::peek_text(pod->value, {"spec", "serviceAccountName"}) == w.name;
-  auto name = text{pod->key}.substr(pod->key.rfind('/') + 1);
+  if (what == reference::account)
+    return api::peek_text(pod.value, {"spec", "serviceAccountName"}) == wanted;
+  auto name = pod.key.substr(pod.key.rfind('/') + 1);
   // The name of a generic ephemeral volume's claim begins with its pod's.
-  auto possible = (w.what == reference::claim && w.name.starts_with(name))
-                  || pod->value.find("\"" + std::string{w.name} + "\"") != text::npos;
+  auto possible = (what == reference::claim && wanted.starts_with(name))
+                  || pod.value.find("\"" + std::string{wanted} + "\"") != text::npos;
   if (!possible)
     return false;
-  auto spec = codec::read_json(api::peek_raw(pod->value, {"spec"}).value_or("{}"));
+  auto spec = codec::read_json(api::peek_raw(pod.value, {"spec"}).value_or("{}"));
   return spec
-         && refers_to({{"metadata", {{"name", name}}}, {"spec", std::move(*spec)}}, w.what, w.name);
-}
-
-/// Where to look first, never more: nodes repeat their wishes every few seconds, and a search reads
-/// all pods of a namespace. Keys are hashes.
-struct hints {
-  std::unordered_map<std::size_t, std::string> pods; // by node, namespace and the wish's name
-  std::unordered_map<std::size_t, revision> noted;   // by namespace: its pods up to here
-
-  /// With an empty `name`: any pod of that node there.
-  std::string& pod(text node, text ns, text name) {
-    const std::hash<text> hash;
-    return pods[(hash(node) * 31 + hash(ns)) * 31 + hash(name)];
-  }
-};
-
-hints& hints_of_thread() {
-  constexpr std::size_t most = 1U << 18U; // of about 100 bytes; then all are forgotten
-  thread_local hints all;
-  if (all.pods.size() >= most)
-    all = {};
-  return all;
-}
-
-/// Notes the nodes of all pods that changed since the last time: one walk serves a whole rollout.
-void catch_up(hints& known, const store::view& view, text ns, const std::string& pods) {
-  auto before = std::exchange(known.noted[std::hash<text>{}(ns)], view.at());
-  view.scan({.prefix = pods, .from = {}, .limit = 0}, [&](const store::record_ptr& pod) {
-    if (pod->modified > before)
-      known.pod(api::peek_text(pod->value, {"spec", "nodeName"}), ns, {}) =
-        text{pod->key}.substr(pods.size());
-    return true;
-  });
-}
-
-/// The name of the first pod below `pods` that justifies it; empty: none.
-std::string search(const store::view& view, const std::string& pods, const wish& w) {
-  std::string out;
-  view.scan({.prefix = pods, .from = {}, .limit = 0}, [&](const store::record_ptr& pod) {
-    if (justifies(pod, w))
-      out = text{pod->key}.substr(pods.size());
-    return out.empty();
-  });
-  return out;
+         && refers_to({{"metadata", {{"name", name}}}, {"spec", std::move(*spec)}}, what, wanted);
 }
 
 } // namespace
@@ -160,18 +106,9 @@ bool refers_to(const json& pod, reference what, text name) {
 }
 
 bool pods_refer(const store::view& view, text node, text ns, reference what, text name) {
-  wish w{.node = node, .what = what, .name = name};
-  auto pods = "/registry/core/pods/" + std::string{ns} + "/";
-  auto& known = hints_of_thread();
-  auto will_do = [&](const std::string& pod) { return justifies(view.get(pods + pod), w); };
-  auto& last = known.pod(node, ns, name);
-  if (will_do(last))
-    return true;
-  const auto& any = known.pod(node, ns, {});
-  if (!will_do(any))
-    catch_up(known, view, ns, pods);
-  last = will_do(any) ? any : search(view, pods, w);
-  return !last.empty();
+  return !ns.empty() && any_pod_on(view, node, ns, [&](const store::record& pod) {
+    return justifies(pod, what, name);
+  });
 }
 
 } // namespace troupe::authz

@@ -2,6 +2,7 @@
 
 #include "config/base/contained.hpp"
 #include "config/schema/checked.hpp"
+#include "store/base/derived.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -55,6 +56,14 @@ std::string scoped(std::string_view subject, std::string_view ns) {
   return std::string{subject}.append("\n").append(ns);
 }
 
+/// No record was put later than this.
+struct last_put {
+  revision at{};
+  void take(const store::record_ptr& /*before*/, const store::record_ptr& now) {
+    at = now ? std::max(at, now->modified) : at;
+  }
+};
+
 } // namespace
 
 std::shared_ptr<policy> policy::of(const store::view& v) {
@@ -66,6 +75,12 @@ std::shared_ptr<policy> policy::of(const store::view& v) {
 void policy::sync(const store::view& v) {
   if (v.at() < at_)
     return;
+  // Each refusal asks for this, and hardly ever has anything been put or erased.
+  if (auto last = store::derive(v, policy_prefix, {}, [] { return last_put{}; });
+      last && last->at <= at_ && v.count(policy_prefix) == roles_.size() + bindings_.size()) {
+    at_ = v.at();
+    return;
+  }
   std::unordered_set<std::string_view> seen;
   v.scan({.prefix = std::string{policy_prefix}, .from = {}, .limit = 0},
          [&](const store::record_ptr& record) {

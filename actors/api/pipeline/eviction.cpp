@@ -8,8 +8,10 @@
 #include "actors/api/pipeline/dry_run.hpp"
 #include "actors/api/pipeline/remove.hpp"
 #include "actors/api/rules/checks.hpp"
+#include "config/api/indexes.hpp"
 #include "config/api/peek.hpp"
 #include "config/api/selector.hpp"
+#include "store/base/filing.hpp"
 
 #include <algorithm>
 
@@ -53,12 +55,23 @@ struct budget {
   }
 };
 
+/// A budget is filed under one label that it requires, or under the empty key.
+std::vector<std::string> budget_terms(std::string_view body) {
+  auto tree = read_tree(api::peek_raw(body, {"spec", "selector"}).value_or("null"));
+  auto required = api::required_keys({}, api::label_selector_of(tree).value_or({}));
+  return required.empty() ? std::vector<std::string>(1) : std::move(required.front());
+}
+
 /// The budgets of the namespace that select the pod.
 std::vector<budget> budgets_of(const context& c, const store::record_ptr& pod) {
   std::vector<budget> out;
   auto labels = api::peek_strings(pod->value, {"metadata", "labels"});
-  auto prefix = prefix_of("policy", "poddisruptionbudgets", c.request.ns);
-  c.view.scan({.prefix = prefix, .from = {}, .limit = 0}, [&](const store::record_ptr& record) {
+  std::vector<std::string> terms(1);
+  for (const auto& [label, value] : labels)
+    terms.push_back(api::label_key({}, label, value));
+  const store::filing by{prefix_of("policy", "poddisruptionbudgets", c.request.ns), "by selector",
+                         budget_terms};
+  store::scan_filed(c.view, by, terms, [&](const store::record_ptr& record) {
     auto tree = read_tree(record->value);
     auto selector = api::label_selector_of(member(member(tree, "spec"), "selector"));
     if (selector && selector->matches(labels))

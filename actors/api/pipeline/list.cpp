@@ -2,6 +2,7 @@
 #include "actors/api/pipeline/list.hpp"
 
 #include "actors/api/pipeline/answer.hpp"
+#include "actors/api/pipeline/candidates.hpp"
 #include "actors/api/pipeline/conversion.hpp"
 #include "actors/api/pipeline/definitions.hpp"
 #include "config/api/list_options.hpp"
@@ -86,13 +87,14 @@ void visit_selected(const context& c, const selection& s, const std::string& pre
     return veil_of(record->value) > sight || visit(record);
   };
   const auto* name = s.fields.required("metadata.name");
-  if (name && from.empty()
-      && (!c.of.namespaced || !c.request.ns.empty())) { // one key instead of a search
-    if (auto record = name->empty() ? nullptr : c.view.get(prefix + *name))
+  if (name && (!c.of.namespaced || !c.request.ns.empty())) { // one key instead of a search
+    if (auto record = name->empty() ? nullptr : c.view.get(prefix + *name);
+        record && record->key >= from)
       check(record);
     return;
   }
-  c.view.scan({.prefix = prefix, .from = from, .limit = 0}, check);
+  scan_candidates(c.view, c.of, required_of(c.of, prefix, s.labels, s.fields),
+                  {.prefix = prefix, .from = from, .limit = 0}, check);
 }
 
 result<freshness> freshness_of(const api::request& r) {
@@ -181,7 +183,7 @@ result<step> list_objects(context& c) {
     token.at = head.version;
     token.seen += entries.size();
     head.next = to_text(token);
-    if (auto all = c.view.count(prefix); everything && all > token.seen)
+    if (auto all = everything ? c.view.count(prefix) : 0; all > token.seen)
       head.remaining = all - token.seen;
   }
   return step{finished{answer_list(shown, std::move(entries), head)}};

@@ -4,6 +4,7 @@
 #include "actors/api/pipeline/change.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "config/api/peek.hpp"
+#include "store/base/filing.hpp"
 
 #include <algorithm>
 #include <arpa/inet.h>
@@ -29,6 +30,23 @@ address_set addresses_in(const json& list, const char* field = nullptr) {
     if (const auto& text = field != nullptr ? rules::member(item, field) : item; text.is_string())
       out.insert(unmapped(text.get<std::string>()));
   return out;
+}
+
+json stored_part(std::string_view body, api::path where) {
+  auto raw = api::peek_raw(body, where);
+  return raw ? json::parse(*raw, nullptr, false) : json();
+}
+
+std::vector<std::string> addresses_of_node(std::string_view body) {
+  auto all = addresses_in(stored_part(body, {"status", "addresses"}), "address");
+  return {all.begin(), all.end()};
+}
+
+/// Beside its cluster IP.
+std::vector<std::string> addresses_of_service(std::string_view body) {
+  auto all = addresses_in(stored_part(body, {"spec", "externalIPs"}));
+  all.merge(addresses_in(stored_part(body, {"status", "loadBalancer", "ingress"}), "ip"));
+  return {all.begin(), all.end()};
 }
 
 /// What one version of a Service claims beside an ordinary cluster IP.
@@ -72,35 +90,28 @@ std::string first_foreign(const context& c, const address_set& wanted) {
     if (auto what = own.as_external(address); !what.empty())
       return address + " is " + std::string{what};
   std::string out;
-  auto look = [&](const address_set& taken, const char* what) {
+  auto look = [&](const auto& taken, const char* what) {
     for (const auto& address : taken)
       if (out.empty() && wanted.contains(address))
         out = address + " is " + what;
     return out.empty();
   };
-  auto part = [](const store::record_ptr& of, api::path where) {
-    auto raw = api::peek_raw(of->value, where);
-    return raw ? json::parse(*raw, nullptr, false) : json();
-  };
-  look({c.env.set.api_hosts.begin(), c.env.set.api_hosts.end()}, "an address of the API");
+  look(c.env.set.api_hosts, "an address of the API");
   if (auto masters = c.view.get(key_of({"", "endpoints", "default", "kubernetes"})))
-    for (const auto& subset : part(masters, {"subsets"}))
+    for (const auto& subset : stored_part(masters->value, {"subsets"}))
       look(addresses_in(rules::member(subset, "addresses"), "ip"), "the address of a master");
-  c.view.scan({.prefix = prefix_of("", "nodes"), .from = {}, .limit = 0},
-              [&](const store::record_ptr& node) {
-                return look(addresses_in(part(node, {"status", "addresses"}), "address"),
-                            "the address of a node");
-              });
+  const std::vector<std::string> terms(wanted.begin(), wanted.end());
+  store::scan_filed(c.view, {prefix_of("", "nodes"), "by address", addresses_of_node}, terms,
+                    [&](const store::record_ptr& node) {
+                      return look(addresses_of_node(node->value), "the address of a node");
+                    });
   auto same_namespace = prefix_of("", "services", c.request.ns);
-  c.view.scan(
-    {.prefix = prefix_of("", "services"), .from = {}, .limit = 0},
-    [&](const store::record_ptr& other) {
-      const auto* what = "the address of a Service in another namespace";
-      return std::string_view{other->key}.starts_with(same_namespace)
-             || (look(addresses_in(part(other, {"spec", "externalIPs"})), what)
-                 && look(addresses_in(part(other, {"status", "loadBalancer", "ingress"}), "ip"),
-                         what));
-    });
+  store::scan_filed(c.view, {prefix_of("", "services"), "by address", addresses_of_service}, terms,
+                    [&](const store::record_ptr& other) {
+                      return other->key.starts_with(same_namespace)
+                             || look(addresses_of_service(other->value),
+                                     "the address of a Service in another namespace");
+                    });
   return out;
 }
 

@@ -1,11 +1,11 @@
 #include "actors/api/pipeline/watch.hpp"
 
 #include "actors/api/pipeline/answer.hpp"
+#include "actors/api/pipeline/candidates.hpp"
 #include "actors/api/pipeline/conversion.hpp"
 #include "actors/api/pipeline/definitions.hpp"
-#include "actors/api/pipeline/keys.hpp"
 #include "actors/api/pipeline/list.hpp"
-#include "config/api/peek.hpp"
+#include "actors/api/pipeline/parsed.hpp"
 #include "config/codec/protobuf.hpp"
 #include "config/schema/sharing.hpp"
 
@@ -53,10 +53,6 @@ std::string node_selected(const watch_plan& plan) {
   return plain && plan.of->group.empty() && plan.of->plural == "pods" ? *node : std::string{};
 }
 
-std::string node_of(const api::object_ptr& pod) {
-  return pod ? api::peek_text(*pod->body, {"spec", "nodeName"}) : std::string{};
-}
-
 /// False: it is not selected. Much faster than reading it.
 bool may_be_on_node(const watch_plan& plan, std::string_view body) {
   return memmem(body.data(), body.size(), plan.node.data(), plan.node.size()) != nullptr;
@@ -68,14 +64,6 @@ api::object_ptr at_version(const api::object_ptr& o, revision version) {
   auto copy = std::make_shared<api::object>(*o);
   copy->meta.version = version;
   return copy;
-}
-
-result<api::object_ptr> read(const store::record_ptr& record) {
-  if (!record)
-    return api::object_ptr{};
-  OR_RETURN(auto o, api::parse_object(store::shared_value(record), record->modified));
-  o.cause = record->cause;
-  return api::object_ptr{std::make_shared<const api::object>(std::move(o))};
 }
 
 /// The body of a bookmark: the kind and its version, nothing else.
@@ -103,16 +91,21 @@ std::string framed(const watch_plan& plan, std::string_view type, std::string_vi
 
 } // namespace
 
-result<seen_change> see(const store::change& c) {
+result<seen_change> see(const store::change& c) { return see(c, parsed_objects{}); }
+
+result<seen_change> see(const store::change& c, const parsed_objects& objects) {
   seen_change out{.at = c.at, .key = std::string{c.key()}, .now = {}, .before = {}, .last = c.last};
-  OR_RETURN(out.now, read(c.now));
-  OR_RETURN(out.before, read(c.before));
-  out.now_under = c.now ? veil_of(c.now->value) : veil::none;
-  out.before_under = c.before ? veil_of(c.before->value) : veil::none;
-  static const auto pods = prefix_of("", "pods");
-  if (out.key.starts_with(pods)) {
-    out.now_on = node_of(out.now);
-    out.before_on = node_of(out.before);
+  if (c.now) {
+    OR_RETURN(auto now, objects.of(c.now));
+    out.now = {now, &now->object};
+    out.now_under = now->under;
+    out.now_on = now->node;
+  }
+  if (c.before) {
+    OR_RETURN(auto before, objects.of(c.before));
+    out.before = {before, &before->object};
+    out.before_under = before->under;
+    out.before_on = before->node;
   }
   return out;
 }
@@ -134,6 +127,12 @@ std::optional<api::event> event_of(const seen_change& c, const watch_plan& plan)
 
 bool initial_events(const store::view& view, const watch_plan& plan, std::string& from,
                     std::size_t most, const std::function<void(api::event)>& emit) {
+  return initial_events(view, plan, parsed_objects{}, from, most, emit);
+}
+
+bool initial_events(const store::view& view, const watch_plan& plan, const parsed_objects& objects,
+                    std::string& from, std::size_t most,
+                    const std::function<void(api::event)>& emit) {
   std::size_t looked = 0;
   bool more = false;
   auto show = [&](const store::record_ptr& record) {
@@ -144,16 +143,16 @@ bool initial_events(const store::view& view, const watch_plan& plan, std::string
     }
     if (!may_be_on_node(plan, record->value))
       return true;
-    if (auto o = read(record);
-        o && *o && selects(plan, **o) && veil_of(record->value) <= plan.sight)
-      emit({.what = kind::added, .of = std::move(*o), .why = {}});
+    if (auto o = objects.of(record); o && selects(plan, (*o)->object) && (*o)->under <= plan.sight)
+      emit({.what = kind::added, .of = {*o, &(*o)->object}, .why = {}});
     return true;
   };
   if (plan.initial && plan.single) {
     if (auto record = view.get(plan.prefix))
       show(record);
   } else if (plan.initial) {
-    view.scan({.prefix = plan.prefix, .from = from, .limit = 0}, show);
+    scan_candidates(view, *plan.of, required_of(*plan.of, plan.prefix, plan.labels, plan.fields),
+                    {.prefix = plan.prefix, .from = from, .limit = 0}, show);
   }
   if (more || !plan.initial_end)
     return more;
