@@ -34,6 +34,7 @@ struct subscription {
   revision up_to{};
   std::optional<revision> since; // what comes is all after it
   bool expired = false;
+  bool replaced = false; // and so expired
 };
 using subscription_ptr = std::shared_ptr<subscription>;
 
@@ -88,6 +89,9 @@ failure expired(revision after) {
 void serve(hub_pointer self, std::uint64_t id, subscription& sub, bool even_nothing) {
   if (!sub.asked.open())
     return;
+  if (sub.replaced)
+    return sub.asked.answer(
+      failure{.reason = reason::gone, .message = std::string{state_replaced}});
   if (sub.expired)
     return sub.asked.answer(
       failure{.reason = reason::gone, .message = "the watch fell too far behind"});
@@ -350,9 +354,13 @@ hub_interface::behavior_type behave_hub(hub_pointer self, hub_dependencies with)
     },
     [self](const replaced& m) {
       auto& s = self->state;
-      if (s.hub)
-        return perform(self, s.hub->reset(m.last, m.compacted));
-      know(self, m.last, m.compacted);
+      if (!s.hub)
+        return know(self, m.last, m.compacted);
+      auto plan = s.hub->reset(m.last, m.compacted);
+      for (auto who : plan.expired)
+        if (auto found = s.subscriptions.find(raw(who)); found != s.subscriptions.end())
+          found->second->replaced = true;
+      perform(self, std::move(plan));
     },
     [self](const leader_changed&) {
       if (self->state.hub)

@@ -7,8 +7,13 @@
 #include "store/watch/hub.hpp"
 
 #include <memory>
+#include <string_view>
 
 namespace troupe::storage {
+
+/// The message of `gone` when the store's state was replaced. After any other `gone`, following
+/// again from the last revision is safe.
+inline constexpr std::string_view state_replaced = "the store's state was replaced";
 
 struct hub_dependencies {
   replica_actor replica;                         // for the past

@@ -1,64 +1,99 @@
-// What watches of the same keys share: the latest changes, read once. Pure.
+// What the watches of one kind share: its latest changes, each noted for those it concerns. Pure.
 //
-// Each reader goes at its own pace. One that falls behind what is kept goes on elsewhere from its
-// progress (it follows the hub anew), so that a slow one costs no memory here.
+// A reader that no change concerns costs nothing, and is as far as the feed is. Each reader goes at
+// its own pace. One that falls too far behind goes on in another feed from its position, so that a
+// slow one costs no memory here.
 #pragma once
 
-#include "actors/api/pipeline/watch.hpp"
+#include "actors/api/pipeline/parsed.hpp"
+#include "actors/api/worker/audience.hpp"
 
 #include <cstdint>
-#include <deque>
 #include <functional>
-#include <memory>
+#include <map>
+#include <optional>
+#include <vector>
 
 namespace troupe::api_worker {
 
-/// How far a watch has read, wherever that was.
-struct progress {
-  revision after{};        // it has every change up to here, the end of a transaction's range
-  std::uint64_t since = 0; // and so many of those that follow
-};
-
 class feed {
 public:
-  using change_ptr = std::shared_ptr<const pipeline::seen_change>;
-
-  struct reader {
-    progress at;
-    std::uint64_t next = 0; // the number of the change it looks at next
-    std::uint64_t pass = 0; // so many that it has read elsewhere
-  };
+  using reader_id = audience::id;
 
   /// Will be told every change after `start`.
-  explicit feed(revision start) : start_(start) {}
+  feed(revision start, pipeline::parsed_objects objects)
+      : objects_(std::move(objects)), start_(start), reached_(start) {}
 
-  void add(change_ptr what);
-  /// Every change up to there was added.
-  void complete(revision up_to) { up_to_ = std::max(up_to_, up_to); }
+  /// The next changes; those of one revision come together. Every change up to `up_to`, the end of
+  /// a transaction's range, has come then. Returns the readers that had nothing to read before.
+  std::vector<reader_id> add(const std::vector<store::change_ptr>& changes, revision up_to);
+  /// Forgets the oldest of too many changes, although some readers have not read them.
+  void trim();
 
-  /// Whether who has read so far misses nothing here.
-  bool serves(const progress& at) const { return start_ <= at.after; }
-  reader begin(const progress& at) const { return {.at = at, .next = first_, .pass = at.since}; }
-  /// False: it is too late.
-  bool has(const reader& r) const { return r.next >= first_; }
-  /// Shows what it has not read, until `visit` returns false. True: it has everything up to
-  /// `r.at.after`, and no more.
-  bool read(reader& r, const std::function<bool(const pipeline::seen_change&)>& visit) const;
-  /// Forgets changes that everybody has (`least`: the number of the first that a reader has not)
-  /// but for a few, for newcomers; and the oldest of too many.
-  void trim(std::uint64_t least);
-  std::uint64_t end() const { return first_ + kept_.size(); }
+  /// Whether a reader that has everything up to `after` misses nothing here.
+  bool serves(revision after) const { return start_ <= after; }
+  /// serves(after) holds, and `who` is no reader yet.
+  void join(reader_id who, const pipeline::watch_plan& plan, revision after);
+  void leave(reader_id who);
+  /// False: a change that it has not read is forgotten.
+  bool has(reader_id who) const;
+  /// Shows the unread changes that may concern it, until `visit` returns false and a revision is
+  /// complete. has(who) holds. True: none is left.
+  bool read(reader_id who, const std::function<bool(const pipeline::seen_change&)>& visit);
+  /// It has read every change up to here that concerns it, and none after.
+  revision position(reader_id who) const;
+
+  /// Every change up to here has come.
+  revision reached() const { return reached_; }
+  /// The newest revision at which a bookmark may stand; 0: none is known.
+  revision range_end() const { return range_end_; }
+  std::vector<reader_id> readers() const;
+  bool unused() const { return readers_.empty(); }
+  std::size_t kept() const { return kept_.size(); }
 
 private:
-  revision start_;
-  revision up_to_{};
-  std::uint64_t first_ = 0; // the number of the first change kept
-  std::deque<change_ptr> kept_;
-  std::size_t bytes_ = 0; // of their objects
+  using number = std::uint64_t; // of a change, counted from the first that came
+  struct entry {
+    store::change_ptr raw;
+    std::optional<pipeline::seen_change> seen{}; // once somebody watches its key
+    std::size_t readers = 0;                     // that have not read it
+  };
+  using entries = std::map<number, entry>;
+  struct unread {
+    number which = 0;
+    revision at{};
+  };
+  struct reader {
+    revision after{}; // where it joined
+    std::vector<unread> left{};
+  };
+
+  const pipeline::seen_change* see(entry& e) const;
+  void release(number which);
+  void drop(entries::iterator at);
+  void age();
+
+  pipeline::parsed_objects objects_;
+  revision start_; // every change after it is kept
+  revision reached_;
+  revision range_end_{};
+  audience audience_;
+  std::map<reader_id, reader> readers_;
+  entries kept_; // those that a reader has not read, and the recent ones
+  std::size_t bytes_ = 0;
+  number next_ = 0;
+  number first_recent_ = 0; // from here on they are kept for newcomers
+  std::size_t recent_bytes_ = 0;
+  number lost_before_ = 0;
+  /// The first changes may be a long history, which the hub has accounted for. They do not count as
+  /// too many, or their readers would have it read again for every part.
+  number first_changes_ = 0;
+  std::size_t first_bytes_ = 0;
 };
 
 inline constexpr std::size_t most_kept = 1024; // changes
-inline constexpr std::size_t kept_for_newcomers = 64;
+inline constexpr std::size_t most_kept_bytes = 16U << 20U;
+inline constexpr std::size_t kept_for_newcomers = 256;
 inline constexpr std::size_t bytes_for_newcomers = 1U << 20U;
 
 } // namespace troupe::api_worker

@@ -4,6 +4,7 @@
 #include "actors/api/worker/state.hpp"
 #include "actors/kernel/links/links.hpp"
 #include "config/base/contained.hpp"
+#include "store/base/derived.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -12,40 +13,19 @@
 namespace troupe::api_worker {
 namespace {
 
-constexpr std::size_t seen_changes = 1024; // kept for other feeds of the same change
-constexpr std::size_t most_seen_bytes = 1U << 20U;
 // An answer must fit into one frame of a link, which has 4 MiB: else its client asks for ever.
 constexpr std::size_t most_batch_bytes = 2U << 20U; // of objects; one alone may have more
 constexpr std::size_t largest_over_link = (4U << 20U) - (64U << 10U);
+constexpr duration between_tidyings = 10ms; // of indexes, when there are many
 
 failure no_such_stream() {
   return {.reason = reason::gone,
           .message = "the watch is gone: it lagged behind or the server restarted"};
 }
 
-failure too_old(const std::string& why = {}) {
+failure too_old(const std::string& why) {
   return {.reason = reason::expired,
           .message = "too old resource version" + (why.empty() ? "" : ": " + why)};
-}
-
-feed::change_ptr see(api_state& s, const std::shared_ptr<const store::change>& c) {
-  if (c->at <= std::exchange(s.newest_seen, std::max(s.newest_seen, c->at))) {
-    auto known = std::find_if(s.seen.rbegin(), s.seen.rend(), [&](const auto& entry) {
-      return entry.second->at == c->at && entry.second->key == c->key();
-    });
-    if (known != s.seen.rend())
-      return known->second;
-  }
-  auto read = pipeline::see(*c);
-  if (!read)
-    return nullptr; // no object: none of our keys
-  auto out = std::make_shared<const pipeline::seen_change>(std::move(*read));
-  auto bytes = (c->now ? c->now->value.size() : 0) + (c->before ? c->before->value.size() : 0);
-  s.seen.emplace_back(bytes, out);
-  s.seen_bytes += bytes;
-  for (; s.seen.size() > seen_changes || s.seen_bytes > most_seen_bytes; s.seen.pop_front())
-    s.seen_bytes -= s.seen.front().first;
-  return out;
 }
 
 /// An exception while its events are made ends this watch alone.
@@ -57,10 +37,10 @@ void make_events(stream& st, const std::function<void()>& work) {
 }
 
 /// The initial events come as they are asked for: a whole state is never in `ready`.
-void refill(stream& st) {
-  make_events(st, [&st] {
+void refill(stream& st, const pipeline::parsed_objects& objects) {
+  make_events(st, [&] {
     while (st.initial && !st.ended && st.ready.empty())
-      if (!pipeline::initial_events(*st.initial, st.plan, st.next_initial, max_batch,
+      if (!pipeline::initial_events(*st.initial, st.plan, objects, st.next_initial, max_batch,
                                     [&](api::event e) { st.ready.push_back(std::move(e)); }))
         st.initial = nullptr;
   });
@@ -84,6 +64,7 @@ api::event as_deleted(const api::object& o) {
 void serve(stream& st, bool heartbeat) {
   if (!st.asked.open() || (st.ready.empty() && !st.ended && !heartbeat))
     return;
+  stop_waiting(st);
   client::events out;
   auto count = std::min(st.ready.size(), max_batch);
   out.list.reserve(count);
@@ -121,158 +102,53 @@ void serve_converted(pointer self, stream& st, client::events news) {
                  });
 }
 
-// -- feeds --------------------------------------------------------------------------------------
-
-/// The last one to leave ends the feed.
-void leave(pointer self, stream& st) {
-  auto f = std::exchange(st.of, nullptr);
-  if (!f)
-    return;
-  f->readers.erase(st.id);
-  if (!f->readers.empty())
-    return;
-  self->tell(self->state.with.hub, storage::unfollow{std::exchange(f->subscription, 0)});
-  auto [from, to] = self->state.feeds.equal_range(st.plan.prefix);
-  self->state.feeds.erase(
-    std::find_if(from, to, [&](const auto& entry) { return entry.second == f; }));
+/// Nothing follows what is ready.
+void end_stream(pointer self, stream& st) {
+  st.ended = true;
+  depart(self, st);
+  serve(st, false);
 }
 
-void finish(pointer self, const stream_ptr& st, const failure& why) {
-  st->ready.push_back({.what = api::event::kind::error, .of = nullptr, .why = why});
-  st->ended = true;
-  leave(self, *st);
-  serve(*st, false);
-}
-
-/// False: there is no feed that has all that the watch has not read.
-bool join(pointer self, const stream_ptr& st) {
-  auto [from, to] = self->state.feeds.equal_range(st->plan.prefix);
-  auto at = std::find_if(from, to, [&](const auto& entry) {
-    return entry.second->single == st->plan.single && entry.second->news.serves(st->place.at);
-  });
-  if (at == to)
-    return false;
-  st->of = at->second;
-  st->place = st->of->news.begin(st->place.at);
-  st->of->readers.emplace(st->id, st);
-  return true;
-}
-
-/// Finds it a feed, or begins one, then calls `then`.
-void find_feed(pointer self, const stream_ptr& st, std::function<void(result<void>)> then) {
-  if (join(self, st))
-    return then({});
-  storage::follow what{st->plan.prefix, st->plan.single, st->place.at.after};
-  self->ask(self->state.with.hub, std::move(what), client::call_deadline)
-    .then([self, st, then = std::move(then)](result<storage::followed> f) {
-      if (!f)
-        return then(std::move(f).error());
-      if (join(self, st)) { // another watch was quicker
-        self->tell(self->state.with.hub, storage::unfollow{f->subscription});
-        return then({});
-      }
-      auto made = std::make_shared<shared_feed>(feed{st->place.at.after});
-      made->single = st->plan.single;
-      made->subscription = f->subscription;
-      self->state.feeds.emplace(st->plan.prefix, made);
-      join(self, st);
-      then({});
-    });
+bool wants_early_bookmarks(const stream& st) {
+  const auto& plan = st.plan;
+  return plan.bookmarks && !st.over_link && plan.prefix == st.kind->prefix
+         && plan.labels.everything() && plan.fields.everything();
 }
 
 /// Makes events of what its feed has, about as many as one answer takes. A bookmark when it has all
 /// and it is time for one, and with the end of the watch's time: the client goes on from there.
-void read(stream& st, instant now) {
+void read(pointer self, stream& st) {
   auto take = [&st](const pipeline::seen_change& c) {
     if (auto e = pipeline::event_of(c, st.plan)) {
       if (st.convert && e->what == api::event::kind::modified && !st.plan.converted->everything())
         st.before[e->of->meta.version] = c.before;
       st.ready.push_back(std::move(*e));
+      st.told = c.at;
     }
     return st.ready.size() < max_batch;
   };
   auto whole = false;
-  make_events(st, [&] { whole = st.of->news.read(st.place, take); });
-  auto last = st.until && now >= *st.until;
-  auto news = st.place.at.after > st.bookmarked;
-  auto due = last || (news && now - st.last_bookmark >= bookmark_every);
-  if (!whole || !st.plan.bookmarks || !due)
+  make_events(st, [&] { whole = st.of->news.read(st.id, take); });
+  auto mark = std::max(st.bookmarked, st.of->news.range_end());
+  if (!whole || !st.plan.bookmarks || mark < st.told)
     return;
-  st.bookmarked = st.place.at.after;
+  auto now = self->monotonic();
+  auto last = st.until && self->now() >= *st.until;
+  auto due = now - st.last_bookmark >= (wants_early_bookmarks(st) ? bookmark_every : quiet_after);
+  if (!last && (!due || mark == st.bookmarked))
+    return;
+  st.bookmarked = mark;
   st.last_bookmark = now;
-  st.ready.push_back(pipeline::bookmark(st.bookmarked));
-}
-
-/// Those who wait get what there is, or a heartbeat. True: some still wait.
-bool tell_readers(pointer self, shared_feed& f) {
-  bool waiting = false;
-  auto least = f.news.end();
-  auto now = self->now();
-  for (const auto& [id, reader] : f.readers) {
-    const stream_ptr st{reader};
-    if (st->asked.open()) {
-      read(*st, now);
-      serve(*st, now - st->last_asked >= client::heartbeat / 2);
-    }
-    waiting = waiting || st->asked.open();
-    least = std::min(least, st->place.next);
-  }
-  f.news.trim(least);
-  return waiting;
-}
-
-/// Whoever has read all asks for more, for all.
-void pull_hub(pointer self, const feed_ptr& f) {
-  if (f->pulling || f->subscription == 0)
-    return;
-  f->pulling = true;
-  self
-    ->ask(self->state.with.hub, storage::next_changes{f->subscription, client::heartbeat / 2},
-          client::heartbeat + client::call_deadline)
-    .then([self, f](result<storage::changes> news) {
-      f->pulling = false;
-      if (!news) {
-        for (const auto& [id, reader] : std::map{f->readers})
-          finish(self, stream_ptr{reader}, too_old(news.error().message));
-        return;
-      }
-      for (const auto& c : news->list)
-        if (auto seen = see(self->state, c))
-          f->news.add(std::move(seen));
-      f->news.complete(news->up_to);
-      if (tell_readers(self, *f))
-        pull_hub(self, f);
-    });
-}
-
-/// Serves who waits, now or as soon as there is something.
-void go_on(pointer self, const stream_ptr& st) {
-  if (st->ended || !st->of || !st->ready.empty())
-    return serve(*st, false);
-  if (st->of->news.has(st->place)) {
-    read(*st, self->now());
-    serve(*st, false);
-    if (st->asked.open())
-      pull_hub(self, st->of);
-    return;
-  }
-  leave(self, *st);
-  find_feed(self, st, [self, st](const result<void>& found) {
-    if (!found)
-      return finish(self, st, too_old(found.error().message));
-    if (!self->state.streams.contains(st->id)) // closed meanwhile
-      return leave(self, *st);
-    go_on(self, st);
-  });
+  st.ready.push_back(pipeline::bookmark(mark));
 }
 
 void end_of_time(pointer self, const stream_ptr& st) {
   if (st->ended)
     return;
-  if (st->asked.open() && st->of)
-    read(*st, self->now());
-  st->ended = true;
-  serve(*st, false);
+  if (st->asked.open() && st->of && st->of->news.has(st->id))
+    read(self, *st);
+  st->opening.answer(client::watch_opened{st->id});
+  end_stream(self, *st);
 }
 
 /// A watch of one key has its name selected already.
@@ -284,6 +160,36 @@ void drop_known_name(pipeline::watch_plan& plan) {
 }
 
 } // namespace
+
+void go_on(pointer self, const stream_ptr& st) {
+  if (st->ended || !st->ready.empty())
+    return serve(*st, false);
+  if (!st->asked.open() || st->in)
+    return stop_waiting(*st);
+  if (!is_placed(*st))
+    return seek(self, st);
+  read(self, *st);
+  auto heartbeat_at = st->last_asked + quiet_after;
+  serve(*st, self->monotonic() >= heartbeat_at);
+  if (st->asked.open())
+    start_waiting(self, *st, heartbeat_at,
+                  wants_early_bookmarks(*st) ? std::optional{st->last_bookmark + bookmark_every}
+                                             : std::nullopt);
+}
+
+void stop(pointer self, const stream_ptr& st, const failure& why) {
+  auto for_good = why.reason == reason::expired || why.reason == reason::gone;
+  if (!for_good && st->opening.open()) {
+    st->opening.answer(why);
+    return close_stream(self, st->id);
+  }
+  if (for_good) // else its client watches again from where it is
+    st->ready.push_back({.what = api::event::kind::error,
+                         .of = nullptr,
+                         .why = too_old(st->opening.open() ? "" : why.message)});
+  st->opening.answer(client::watch_opened{st->id});
+  end_stream(self, *st);
+}
 
 void open_stream(pointer self, opened what, kernel::promise<client::watch_opened> to) {
   auto& s = self->state;
@@ -298,28 +204,23 @@ void open_stream(pointer self, opened what, kernel::promise<client::watch_opened
   drop_known_name(st->plan);
   if (st->plan.converted)
     st->convert = [self](stream& s, client::events e) { serve_converted(self, s, std::move(e)); };
-  st->place.at.after = st->bookmarked = st->plan.start;
-  st->last_asked = st->last_bookmark = self->now();
+  st->position = st->told = st->bookmarked = st->plan.start;
+  st->last_asked = st->last_bookmark = self->monotonic();
   if (st->plan.timeout > duration{})
     st->until = self->now() + st->plan.timeout;
   if (what.until) // nobody sees more than their credential lets them
     st->until = std::min(st->until.value_or(*what.until), *what.until);
   st->initial = std::move(what.view);
-  find_feed(self, st, [self, st, to](result<void> found) mutable {
-    if (!found) {
-      if (found.error().reason != reason::expired && found.error().reason != reason::gone)
-        return to.answer(std::move(found).error());
-      finish(self, st, too_old());
-    }
-    self->state.streams.emplace(st->id, st);
-    if (st->until)
-      self->after(std::max<duration>(*st->until - self->now(), 1ms),
-                  resume{[self, held = std::weak_ptr{st}] {
-                    if (auto it = held.lock())
-                      end_of_time(self, it);
-                  }});
-    to.answer(client::watch_opened{st->id});
-  });
+  st->opening = std::move(to);
+  s.streams.emplace(st->id, st);
+  if (st->until)
+    self->after(std::max<duration>(*st->until - self->now(), 1ms),
+                resume{[self, held = std::weak_ptr{st}] {
+                  if (auto it = held.lock())
+                    end_of_time(self, it);
+                }});
+  arrive(self, *st);
+  seek(self, st);
 }
 
 void pull_stream(pointer self, std::uint64_t id, kernel::promise<client::events> to) {
@@ -330,8 +231,8 @@ void pull_stream(pointer self, std::uint64_t id, kernel::promise<client::events>
   st->asked.answer(client::events{}); // an earlier question of the same client: it gave up on it
   st->asked = std::move(to);
   st->over_link = kernel::current_peer(*self).has_value();
-  st->last_asked = self->now();
-  refill(*st);
+  st->last_asked = self->monotonic();
+  refill(*st, self->state.with.objects);
   go_on(self, st);
   if (st->ended && st->ready.empty())
     close_stream(self, id);
@@ -341,7 +242,8 @@ void close_stream(pointer self, std::uint64_t id) {
   auto found = self->state.streams.find(id);
   if (found == self->state.streams.end())
     return;
-  leave(self, *found->second);
+  found->second->ended = true;
+  depart(self, *found->second);
   self->state.streams.erase(found);
 }
 
@@ -357,32 +259,37 @@ void end_of_gone_kinds(pointer self, const schema::catalog& now) {
     if (still && still->custom && still->custom->uid == of->custom->uid
         && (still == of || !(schema::conversion_of(*still) || schema::conversion_of(*of))))
       continue;
-    st->ended = true;
-    serve(*st, false);
+    end_stream(self, *st);
   }
 }
 
-void look_for_gone_kinds(pointer self) {
+void look_for_gone_kinds(pointer self, const store::view& now) {
   const auto& all = self->state.streams;
-  if (std::none_of(all.begin(), all.end(),
-                   [](const auto& s) { return s.second->plan.of && s.second->plan.of->custom; }))
-    return;
-  storage::get_view now{.how = storage::get_view::freshness::any, .at = {}};
-  self->ask(self->state.with.replica, now, client::call_deadline)
-    .then([self](result<storage::viewed> v) {
-      if (v)
-        digested(pipeline::definitions_prefix(),
-                 [&] { end_of_gone_kinds(self, *self->state.with.kinds->all(*v->of)); });
-    });
+  if (std::any_of(all.begin(), all.end(),
+                  [](const auto& s) { return s.second->plan.of && s.second->plan.of->custom; }))
+    digested(pipeline::definitions_prefix(),
+             [&] { end_of_gone_kinds(self, *self->state.with.kinds->all(now)); });
+}
+
+void tidy_indexes(pointer self, const store::view_ptr& now) {
+  if (store::tidy_derived(*now, self->monotonic()))
+    self->after(between_tidyings, resume{[self, now] { tidy_indexes(self, now); }});
 }
 
 } // namespace
 
 void tidy_all_streams(pointer self) {
-  look_for_gone_kinds(self);
+  storage::get_view now{.how = storage::get_view::freshness::any, .at = {}};
+  self->ask(self->state.with.replica, now, client::call_deadline)
+    .then([self](const result<storage::viewed>& v) {
+      if (!v)
+        return;
+      look_for_gone_kinds(self, *v->of);
+      tidy_indexes(self, v->of);
+    });
   std::vector<std::uint64_t> abandoned;
   for (const auto& [id, st] : self->state.streams)
-    if (!st->asked.open() && self->now() - st->last_asked > abandoned_after)
+    if (!st->asked.open() && self->monotonic() - st->last_asked > abandoned_after)
       abandoned.push_back(id);
   for (auto id : abandoned)
     close_stream(self, id);

@@ -14,12 +14,16 @@ void pull_stream(pointer self, std::uint64_t id, kernel::promise<client::events>
 
 void close_stream(pointer self, std::uint64_t id);
 
-/// Ends streams that were not pulled for a while and answers waiting clients with a heartbeat.
+/// Ends streams that were not pulled for a while or whose kind is gone, and tidies the indexes.
 void tidy_all_streams(pointer self);
 
 inline constexpr duration abandoned_after = 60s; // nobody pulled
-/// Also how long an informer may not know that it is up to date.
+/// Of a watch of a whole kind in this process: how long a controller's informer may not know that
+/// it is up to date. All other watches get their bookmarks with the heartbeat.
 inline constexpr duration bookmark_every = 1s;
+/// A client that has waited so long gets a heartbeat. The rest is for the hub, which looks at
+/// times.
+inline constexpr duration quiet_after = client::heartbeat - 500ms;
 inline constexpr std::size_t max_batch = 500; // events in one answer
 
 } // namespace troupe::api_worker

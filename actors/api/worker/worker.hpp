@@ -7,6 +7,7 @@
 #include "actors/api/pipeline/admission.hpp"
 #include "actors/api/pipeline/environment.hpp"
 #include "actors/api/pipeline/kinds.hpp"
+#include "actors/api/pipeline/parsed.hpp"
 #include "actors/api/worker/documents.hpp"
 #include "actors/api/worker/issuer.hpp"
 #include "actors/client/protocol.hpp"
@@ -30,7 +31,7 @@ struct dependencies {
   schema::catalog_ptr catalog;            // the built-in kinds
   std::shared_ptr<const documents> pages; // what is served beside resources
   pipeline::settings set;
-  std::size_t max_streams = 20'000;    // open watches; more are refused with too_many_requests
+  std::size_t max_streams = 100'000;   // open watches; more are refused with too_many_requests
   authn::token_authority_ptr tokens{}; // of service accounts; null: none are made or taken
   /// All kinds, shared by those that serve a process; null: this one keeps its own.
   std::shared_ptr<pipeline::served_kinds> kinds{};
@@ -46,6 +47,7 @@ struct dependencies {
   std::shared_ptr<outbound::clients> clients{};         // null: nobody can be called
   std::shared_ptr<aggregation::directory> aggregated{}; // null: the pipeline serves all
   http::proxy_headers proxies{};                        // how users are named to an aggregated API
+  pipeline::parsed_objects objects{}; // shared by the workers that get a copy of these dependencies
 };
 
 /// One worker; a master has several, each with its own watches. Whoever speaks to it is trusted to
