@@ -111,7 +111,8 @@ const std::set<std::string> cores_with_state = {
   "actors/api/expressions/params.hpp",  // parsed objects, shared by the API's workers
   "actors/api/matching/kept.hpp",       // likewise
   "actors/api/pipeline/kinds.hpp",      // likewise
-  "actors/api/auth/pod_references.cpp", // which pod last justified a node's request
+  "actors/api/pipeline/parsed.cpp",     // likewise
+  "store/base/derived.cpp",             // indexes of views, shared by the API's workers
 };
 
 TEST_CASE("tidy: a part of actors/ includes only lower layers") {
@@ -156,8 +157,6 @@ TEST_CASE("tidy: base64 is implemented once") {
 /// A copy is a static null, and a look-up right after it.
 TEST_CASE("tidy: a JSON member that may be missing is read with codec::member") {
   for (const auto& [path, file] : program_files()) {
-    if (path == "actors/api/auth/pod_references.cpp")
-      continue;
     const auto& lines = file->lines;
     for (std::size_t i = 0; i < lines.size(); ++i) {
       if (!line_holds(lines[i], {"static const json ", "static const nlohmann::json "})

@@ -3,6 +3,7 @@
 #include "actors/api/auth/node_pods.hpp"
 #include "config/api/peek.hpp"
 #include "config/codec/json.hpp"
+#include "config/codec/member.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -11,16 +12,11 @@
 namespace troupe::authz {
 namespace {
 
+using codec::member;
 using json = nlohmann::json;
 using text = std::string_view;
 
 constexpr text root_ca = "kube-root-ca.crt";
-
-const json& member(const json& tree, const char* key) {
-  static const json none;
-  auto at = tree.is_object() ? tree.find(key) : tree.end();
-  return at == tree.end() ? none : *at;
-}
 
 bool named(const json& from, const char* key, text name) {
   const auto& value = member(from, key);

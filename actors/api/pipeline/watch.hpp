@@ -32,7 +32,7 @@ struct watch_plan {
   veil sight = veil::none; // of objects that wait for initializers
   /// Its objects go through a conversion webhook, and are then selected by these.
   std::optional<api::field_selector> converted{};
-  /// It selects pods of this node only; empty: others too. Thousands of these see every change.
+  /// It selects pods of this node only; empty: others too. Known without reading a body.
   std::string node{};
 
   bool wants(std::string_view key) const {
