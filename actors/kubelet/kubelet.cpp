@@ -11,6 +11,9 @@ namespace troupe::kubelet {
 
 namespace {
 
+constexpr duration shortest_retry = 100ms;
+constexpr std::size_t engine_mailbox = 65'536; // all pods of a node may ask at once
+
 std::shared_ptr<const node_facts> facts_of(const settings& with) {
   auto out = std::make_shared<node_facts>();
   out->name = with.node.name;
@@ -41,6 +44,16 @@ api::request watch_of(const std::string& node, const char* resource) {
   out.resource = resource;
   out.from = node_user(node);
   return out;
+}
+
+/// Gives `workers` its handle.
+kernel::child references_child(const kernel::process_ptr& process, worker_settings& workers) {
+  const kernel::stable<referenced::keeper_actor> keeper(process);
+  workers.references = keeper.handle();
+  const referenced::keeper_settings with{.api = workers.api, .poll = workers.follow_contents};
+  return {"references", kernel::restart::always,
+          [with](const kernel::place& at) { return referenced::spawn_keeper(at, with); },
+          keeper.slot()};
 }
 
 kernel::child disks_child(const kernel::process_ptr& process, const mounting::settings& with,
@@ -93,10 +106,10 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
   workers->probes = with.probes;
   workers->host = with.host;
   workers->node = out.facts;
-  workers->services = std::make_shared<service_board>();
+  workers->services = std::make_shared<board<known_services>>();
   workers->runtime_name = with.runtime_name;
   workers->resync = with.resync;
-  workers->follow_contents = with.follow_contents;
+  workers->follow_contents = std::max(with.follow_contents, shortest_retry);
 
   manager_settings manages{.workers = workers,
                            .pods = pods,
@@ -106,7 +119,8 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
                            .max_pods = with.node.max_pods,
                            .static_api = with.static_api,
                            .static_informer = with.static_informer,
-                           .equip = with.equip};
+                           .equip = with.equip,
+                           .housekeeping = with.housekeeping};
   agent_settings speaks{.api = with.api,
                         .engine = out.engine,
                         .recorder = out.recorder,
@@ -124,7 +138,8 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
                         .log_files = with.log_files,
                         .log_period = with.log_period,
                         .hurry = with.hurry};
-  recorder_settings records{.api = with.api, .node = with.node.name};
+  recorder_settings records{
+    .api = with.api, .node = with.node.name, .remembered = with.counted_events};
 
   using kernel::place;
   using kernel::restart;
@@ -144,7 +159,7 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
   out.tree.children = {
     {"engine", restart::always,
      [source = with.driver, how = with.pulls, starts = with.starts](const place& at) {
-       return engine::spawn_engine(at, source, how, starts);
+       return engine::spawn_engine(at.with_mailbox(engine_mailbox), source, how, starts);
      },
      out.engine.slot()},
     {"recorder", restart::always,
@@ -155,6 +170,9 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
      [speaks, to = out.reporter.handle()](const place& at) { return spawn_gauge(at, speaks, to); }},
     {"work", restart::always, kernel::subtree(std::move(pod_tree))},
   };
+  workers->references = with.references;
+  if (!with.references)
+    out.tree.children.insert(out.tree.children.end() - 1, references_child(process, *workers));
   if (with.disk_driver) {
     kernel::stable<mounting::mounter_actor> mounter(process);
     workers->mounter = mounter;

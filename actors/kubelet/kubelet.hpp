@@ -12,6 +12,7 @@
 #include "actors/kubelet/node/status.hpp"
 #include "actors/kubelet/pod/make.hpp"
 #include "actors/kubelet/protocol.hpp"
+#include "actors/kubelet/references/keeper.hpp"
 #include "config/base/board.hpp"
 #include "runtime/disks/driver.hpp"
 #include "runtime/host/machine.hpp"
@@ -36,8 +37,10 @@ struct settings {
   duration hurry = 100ms; // between looks until the node is Ready for the first time
   duration status_report = 5min;
   duration lease_duration = 40s;
-  duration resync = 60s;
-  duration follow_contents = 10s;
+  duration resync = 60s;          // see pod/worker.hpp
+  duration follow_contents = 10s; // likewise, and between reads of what cannot be watched
+  duration housekeeping = client::inform_every; // less than four times that
+  std::size_t counted_events = 512;             // different events whose repetitions are counted
   std::uint64_t log_bytes = 10U << 20; // a container's log file is rotated beyond it
   std::uint32_t log_files = 5;         // of one container, the current one counted
   duration log_period = 10s;           // between looks at the logs
@@ -46,6 +49,8 @@ struct settings {
   /// Of pods with spec.nodeName=NAME (see pods_of), and of services; services may be null.
   client::informer_actor pod_informer;
   client::informer_actor service_informer;
+  /// Null: the kubelet has its own.
+  referenced::keeper_actor references;
   /// What the API and pod_informer are to other pods (statics/keeper.hpp); null: no static pods.
   client::api_actor static_api;
   client::informer_actor static_informer;

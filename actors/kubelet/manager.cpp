@@ -1,7 +1,7 @@
 #include "actors/kubelet/manager.hpp"
 
 #include "actors/kubelet/manager_state.hpp"
-#include "config/api/views/service.hpp"
+#include "config/base/effort.hpp"
 
 #include <algorithm>
 #include <map>
@@ -15,6 +15,8 @@ namespace {
 
 constexpr auto list_deadline = 10s;
 constexpr std::uint32_t orphan_rounds = 15; // of housekeeping between looks for orphans
+constexpr duration clock_jump = 5s;
+constexpr duration attend_deadline = 24h;
 
 /// Or, when it comes from the API, the mirror of one.
 bool is_static(const api::object& of) {
@@ -109,6 +111,7 @@ void forget(pointer self, const std::string& uid) {
   if (e.object)
     s.names.erase({e.object->meta.name, uid});
   s.statics.erase(uid);
+  self->tell(s.with.workers->references, referenced::use_only{{s.with.workers->node->name, uid}});
   release_room(self, uid);
   release_devices(self, uid);
 }
@@ -236,35 +239,11 @@ void learn_pods(pointer self, const client::informed::news& news) {
   }
 }
 
-std::optional<service> service_of(const api::object& of) {
-  auto view = views::service::from(of);
-  if (!view)
-    return std::nullopt;
-  service out{of.meta.ns, of.meta.name, view->cluster_ip, {}};
-  for (const auto& port : view->ports)
-    out.ports.push_back({port.name, port.protocol, static_cast<std::int32_t>(port.port)});
-  return out;
-}
-
 void learn_services(pointer self, const client::informed::news& news) {
   auto& s = self->state;
-  if (news.whole)
-    s.services.clear();
-  for (const auto& event : news.events) {
-    if (!event.of)
-      continue;
-    auto key = event.of->meta.ns + "/" + event.of->meta.name;
-    auto made = event.what == api::event::kind::deleted ? std::nullopt : service_of(*event.of);
-    if (made)
-      s.services[key] = std::move(*made);
-    else
-      s.services.erase(key);
-  }
+  s.services.apply(news.events, news.whole);
   s.services_told = news.upto;
-  auto list = std::make_shared<std::vector<service>>();
-  for (const auto& [key, one] : s.services)
-    list->push_back(one);
-  s.with.workers->services->write(std::move(list));
+  s.with.workers->services->set(s.services);
   if (std::exchange(s.services_known, true))
     return;
   for (const auto& early : std::exchange(s.early, {}))
@@ -294,12 +273,51 @@ void subscribe(pointer self) {
   self->tell(s.with.workers->engine, engine::listen{self});
 }
 
+template <class Message> void tell_workers(pointer self) {
+  effort::visited(self->state.pods.size());
+  for (const auto& [uid, e] : self->state.pods)
+    if (!e.child.empty())
+      self->tell(e.worker.handle(), Message{});
+}
+
+void attend_keeper(pointer self, bool first) {
+  auto& s = self->state;
+  s.attends = true;
+  self
+    ->ask(s.with.workers->references, referenced::attend{s.with.workers->node->name, first},
+          attend_deadline)
+    .then([self](const result<kernel::done>&) { self->state.attends = false; });
+}
+
+/// Workers' deadlines are times of day, and their timers are not.
+void follow_clock(pointer self) {
+  const duration offset = self->now().time_since_epoch() - self->monotonic();
+  if (std::chrono::abs(offset - std::exchange(self->state.clock_offset, offset)) > clock_jump)
+    tell_workers<look_again>(self);
+}
+
+void keep_house(pointer self) {
+  auto& s = self->state;
+  subscribe(self);
+  resume_rested(self);
+  follow_clock(self);
+  if (!s.attends) {
+    attend_keeper(self, false);
+    tell_workers<references_changed>(self);
+  }
+  if (s.pods_known && (!s.orphans_known || ++s.rounds % orphan_rounds == 0))
+    look_for_orphans(self);
+  self->after(s.with.housekeeping, housekeeping{});
+}
+
 manager_actor::behavior_type manager(pointer self, const manager_settings& with) {
   self->state.with = with;
   self->state.services_known = !with.service_informer;
   self->state.statics_known = !with.static_informer;
+  attend_keeper(self, true);
+  follow_clock(self);
   subscribe(self);
-  self->after(client::inform_every, housekeeping{});
+  self->after(with.housekeeping, housekeeping{});
   return {
     [self](const client::informed& m) { learn(self, m); },
     [self](const engine::pod_changed& m) {
@@ -319,14 +337,7 @@ manager_actor::behavior_type manager(pointer self, const manager_settings& with)
         if (!e.child.empty())
           add_worker(self, uid, e);
     },
-    [self](const housekeeping&) {
-      subscribe(self);
-      resume_rested(self);
-      auto& s = self->state;
-      if (s.pods_known && (!s.orphans_known || ++s.rounds % orphan_rounds == 0))
-        look_for_orphans(self);
-      self->after(client::inform_every, housekeeping{});
-    },
+    [self](const housekeeping&) { keep_house(self); },
     [self](const node_unread&) { read_node(self); },
   };
 }

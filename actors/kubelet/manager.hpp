@@ -21,6 +21,7 @@ struct manager_settings {
   client::api_actor static_api;           // for the workers of static pods
   client::informer_actor static_informer; // null: there are none
   decltype(worker_settings::equip) equip; // for the workers of pods that ask for devices
+  duration housekeeping = client::inform_every;
 };
 
 /// First child of the workers' supervisor: tells the manager of each incarnation of it.

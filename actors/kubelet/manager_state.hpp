@@ -29,7 +29,7 @@ struct manager_state {
   std::set<std::string> device_users;
   std::set<std::string> resting; // set aside, and to be tried again
   tenancy room;
-  std::map<std::string, service> services;
+  known_services services;
   revision pods_told{};
   revision services_told{};
   api::string_map labels; // of the Node, as last read
@@ -39,6 +39,8 @@ struct manager_state {
   bool statics_known = false;
   bool services_known = false;
   bool orphans_known = false;
+  bool attends = false;                // the keeper of references: it has not died since
+  duration clock_offset{};             // the time of day less the monotonic clock
   std::uint32_t rounds = 0;            // of housekeeping
   std::vector<client::informed> early; // news of pods from before the services were known
 };

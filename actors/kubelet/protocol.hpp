@@ -51,6 +51,10 @@ struct pod_is_gone {
 struct look_again {
   using local_only = void;
 };
+/// A ConfigMap or Secret of the pod has changed, or their keeper is new: ask it again.
+struct references_changed {
+  using local_only = void;
+};
 /// The kubelet will not run this pod, or no longer.
 struct end_pod {
   using local_only = void;
@@ -73,6 +77,7 @@ struct probe_due {
 };
 struct contents_due {
   using local_only = void;
+  std::uint64_t number = 0; // an older one is void
 };
 struct resumed { // after a pause within a hook
   using local_only = void;
@@ -83,6 +88,7 @@ using worker_actor = caf::typed_actor< //
   proto::tell<pod_is>,                 //
   proto::tell<pod_is_gone>,            //
   proto::tell<look_again>,             //
+  proto::tell<references_changed>,     //
   proto::tell<end_pod>,                //
   proto::tell<pod_timer>,              //
   proto::tell<probe_due>,              //

@@ -2,6 +2,7 @@
 
 #include "actors/kernel/actor.hpp"
 #include "actors/kernel/trace/remark.hpp"
+#include "config/base/effort.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -46,6 +47,7 @@ struct engine_state {
   std::deque<waiting_sandbox> line;
   bool line_timer = false; // is set
   bool listing = false;
+  std::map<std::string, std::string> made; // like `pods`, since the list under way began
   bool lost = false; // something happened that nobody can name: list once more
 };
 using pointer = kernel::self_ptr<engine_actor, engine_state>;
@@ -97,7 +99,8 @@ void report(pointer self, const std::string& uid) {
 
 void compare(pointer self, const runtime::inventory& all) {
   auto& state = self->state;
-  state.pods.clear();
+  state.pods = std::exchange(state.made, {}); // else their ends would each need another list
+  effort::visited(all.sandboxes.size() + all.containers.size());
   for (const auto& s : all.sandboxes)
     state.pods[s.id] = s.pod.uid;
   for (const auto& c : all.containers)
@@ -122,6 +125,7 @@ void list_now(pointer self) {
     return;
   }
   state.listing = true;
+  state.made.clear();
   engine_actor me = self;
   self->ask(me, list{}, list_deadline).then([self](result<listed> r) {
     self->state.listing = false;
@@ -146,7 +150,11 @@ runtime::reply<std::string> to_made_for(pointer self, std::string uid,
   return [self, me = caf::actor_cast<engine_actor>(self), uid = std::move(uid),
           to = to_made(std::move(later))](result<std::string> r) {
     if (r)
-      kernel::tell(me, driver_timer{[self, uid, id = *r] { self->state.pods[id] = uid; }});
+      kernel::tell(me, driver_timer{[self, uid, id = *r] {
+                     self->state.pods[id] = uid;
+                     if (self->state.listing)
+                       self->state.made[id] = uid;
+                   }});
     to(std::move(r));
   };
 }
@@ -281,10 +289,14 @@ kernel::reply<progress> progress_of(pointer self, const std::string& name) {
 }
 
 actor_time time_of(pointer self) {
-  return {
-    .now = [self] { return self->now(); },
-    .after = [self](duration delay,
-                    std::function<void()> f) { self->after(delay, driver_timer{std::move(f)}); }};
+  return {.now = [self] { return self->now(); },
+          .after =
+            [self](duration delay, std::function<void()> f) {
+              if (delay > 0ns)
+                self->after(delay, driver_timer{std::move(f)});
+              else // the clock's thread need not wake for it
+                kernel::tell(engine_actor{self}, driver_timer{std::move(f)});
+            }};
 }
 
 /// Version and status, one after the other.

@@ -40,10 +40,12 @@ std::set<token_wish> wished_tokens(const pod& p) {
   return out;
 }
 
+instant due_at(const held_token& t) {
+  return t.issued + std::min<duration>((t.expires - t.issued) / 5 * 4, longest_use);
+}
+
 bool is_due(const held_token& t, instant now) {
-  auto life = t.expires - t.issued;
-  return t.text.empty() || now >= t.issued + life / 5 * 4 || now >= t.issued + longest_use
-         || now < t.issued - clock_set_back;
+  return t.text.empty() || now >= due_at(t) || now < t.issued - clock_set_back;
 }
 
 std::string token_request_body(const pod& p, const token_wish& wish) {

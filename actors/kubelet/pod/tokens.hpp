@@ -31,8 +31,9 @@ using held_tokens = std::map<token_wish, held_token>;
 token_wish read_wish(std::string_view source);
 std::set<token_wish> wished_tokens(const pod& p);
 
-/// Whether another one is to be asked for: there is none, four fifths of its life are over, or a
-/// day is.
+/// When four fifths of its life are over, or a day is.
+instant due_at(const held_token& t);
+/// Whether another one is to be asked for: there is none, it is due, or the clock was set back.
 bool is_due(const held_token& t, instant now);
 
 /// Bound to the pod, so that it ends with it.

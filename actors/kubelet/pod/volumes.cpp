@@ -175,26 +175,45 @@ bool shows_content(const volume& v) {
 
 } // namespace
 
+some_contents available_contents(const pod& p, const node_facts& node, const references& known,
+                                 const std::vector<std::string>& addresses,
+                                 const held_tokens& tokens) {
+  surroundings around{node.name, node.address, addresses, node.allocatable};
+  some_contents out;
+  auto room = allowance::of_volumes();
+  constexpr std::size_t cost_of_volume = 16U << 10U; // bytes: a directory, and often a mount
+  if (auto fits = room.take(p.volumes.size() * cost_of_volume,
+                            std::to_string(p.volumes.size()) + " volumes, which count 16 KiB each");
+      !fits)
+    return {{}, fits.error()};
+  constexpr int most_failures = 16; // each may have copied a file in vain
+  int failures = 0;
+  for (const auto& v : p.volumes) {
+    if (!shows_content(v) || failures == most_failures)
+      continue;
+    auto files = gatherer(p, v, known, around, tokens, room).run();
+    if (!files) {
+      out.problem = out.problem.value_or(files.error());
+      ++failures;
+      continue;
+    }
+    if (p.fs_group)
+      for (auto& f : *files)
+        f.mode |= 0440U; // its group reads all
+    out.contents.push_back({volume_directory(p, v, node), std::move(*files),
+                            v.source != "configMap", p.fs_group.value_or(-1)});
+  }
+  return out;
+}
+
 result<std::vector<runtime::content_to_show>> contents_of(const pod& p, const node_facts& node,
                                                           const references& known,
                                                           const std::vector<std::string>& addresses,
                                                           const held_tokens& tokens) {
-  surroundings around{node.name, node.address, addresses, node.allocatable};
-  std::vector<runtime::content_to_show> out;
-  auto room = allowance::of_volumes();
-  constexpr std::size_t cost_of_volume = 16U << 10U; // bytes: a directory, and often a mount
-  CHECK_RETURN(room.take(p.volumes.size() * cost_of_volume,
-                         std::to_string(p.volumes.size()) + " volumes, which count 16 KiB each"));
-  for (const auto& v : p.volumes)
-    if (shows_content(v)) {
-      OR_RETURN(auto files, gatherer(p, v, known, around, tokens, room).run());
-      if (p.fs_group)
-        for (auto& f : files)
-          f.mode |= 0440U; // its group reads all
-      out.push_back({volume_directory(p, v, node), std::move(files), v.source != "configMap",
-                     p.fs_group.value_or(-1)});
-    }
-  return out;
+  auto made = available_contents(p, node, known, addresses, tokens);
+  if (made.problem)
+    return std::move(*made.problem);
+  return std::move(made.contents);
 }
 
 std::vector<runtime::directory_to_make> directories_of(const pod& p, const node_facts& node) {

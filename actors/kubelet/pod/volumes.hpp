@@ -34,6 +34,15 @@ result<std::vector<runtime::content_to_show>> contents_of(const pod& p, const no
                                                           const std::vector<std::string>& addresses,
                                                           const held_tokens& tokens = {});
 
+struct some_contents {
+  std::vector<runtime::content_to_show> contents;
+  std::optional<failure> problem; // of the first volume that is left out
+};
+/// The same for a running pod: a volume that cannot be made does not hold up the others.
+some_contents available_contents(const pod& p, const node_facts& node, const references& known,
+                                 const std::vector<std::string>& addresses,
+                                 const held_tokens& tokens);
+
 runtime::remains remains_of(const pod& p, const node_facts& node);
 
 } // namespace troupe::kubelet

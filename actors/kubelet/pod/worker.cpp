@@ -16,6 +16,7 @@ namespace {
 constexpr auto look_deadline = 10s;
 constexpr auto pause = 1s; // after a step that failed
 constexpr auto clean_deadline = 60s;
+constexpr duration longest_sleep = 10min; // a timer keeps its actor's memory after the pod's end
 constexpr auto making = 5s; // a sandbox or container that is under way when the pod is to end
 
 /// Comes back after `in`, unless something else happens before.
@@ -39,7 +40,7 @@ void leave(pointer self) {
 /// Nothing runs any more: takes away directories and cgroups, and ends.
 void clean(pointer self) {
   auto& s = self->state;
-  if (s.sandboxes_made > 0) // what comes of it is to go too
+  if (s.sandboxes_made > 0 || !s.contents.writes.empty()) // what comes of it is to go too
     return finish(self, step_end::done);
   if (holds_disks(s))
     return release_disks(self, [self](step_end how) { finish(self, how); });
@@ -150,6 +151,7 @@ void plan_and_act(pointer self) {
     note_holds(self, next);
   }
   stop_dead_sandbox(s, next);
+  follow_contents(self);
   if (!next.steps.empty()) {
     perform_from(self, std::make_shared<const std::vector<step>>(std::move(next.steps)), 0);
     return;
@@ -157,14 +159,16 @@ void plan_and_act(pointer self) {
   auto over = s.terminal || is_over(s.spec, s.seen, s.known);
   if (over && holds_disks(s))
     return release_disks(self, [self](step_end how) { finish(self, how); });
-  if (over && !std::exchange(s.at_rest, true))
+  if (over && !std::exchange(s.at_rest, true)) {
     drop_group(self);
-  // A little later for each pod: what began together does not look together.
-  auto spread = static_cast<std::int64_t>(std::hash<std::string>{}(s.uid) % 1000);
-  auto wait = s.with->resync + s.with->resync / 10000 * spread;
-  if (next.again)
-    wait = std::clamp<duration>(*next.again - self->now(), 1ms, wait);
-  arm(self, wait);
+    release_references(self);
+  }
+  s.refs.decoded.reset();
+  // Without a deadline it sleeps until it is told. A node's allocatable may grow unannounced.
+  auto longest = s.known.resize.pending ? s.with->resync : longest_sleep;
+  if (next.again || s.known.resize.pending)
+    arm(self, next.again ? std::min(std::max<duration>(*next.again - self->now(), 1ms), longest)
+                         : longest);
   finish(self, step_end::done);
 }
 
@@ -327,6 +331,9 @@ void learn(pointer self, const pod_is& m) {
   auto old_grace = s.spec.meta.grace;
   auto echo = !first && m.of->meta.version == s.told_at && !m.of->meta.deleted
               && m.of->meta.generation == s.spec.meta.generation && s.spec.readiness_gates.empty();
+  auto relabelled = !first
+                    && (m.of->meta.labels != s.spec.meta.labels
+                        || m.of->meta.annotations != s.spec.meta.annotations);
   take_spec(s, *m.of);
   s.object = m.of;
   s.spec.meta = m.of->meta;
@@ -338,8 +345,10 @@ void learn(pointer self, const pod_is& m) {
     leave_step(self);
   if (first)
     tell_refusal(self);
-  if (first && !s.spec.volumes.empty())
-    self->after(s.with->follow_contents, contents_due{});
+  if (relabelled && !s.spec.volumes.empty()) {
+    s.contents.unshown = true;
+    follow_contents(self);
+  }
   if (!echo) // of its own status
     sync(self);
 }
@@ -376,19 +385,17 @@ worker_actor::behavior_type worker(pointer self, std::shared_ptr<const worker_se
       sync(self);
     },
     [self](const look_again&) { sync(self); },
+    [self](const references_changed&) {
+      self->state.contents.unread = true;
+      follow_contents(self);
+    },
     [self](const end_pod& m) { take_end(self, m); },
     [self](const pod_timer& m) {
       if (m.number == self->state.timer)
         sync(self);
     },
     [self](const probe_due& m) { probe_now(self, m); },
-    [self](const contents_due&) {
-      if (self->state.at_rest)
-        return;
-      follow_contents(self);
-      follow_disks(self);
-      self->after(self->state.with->follow_contents, contents_due{});
-    },
+    [self](const contents_due& m) { take_contents_timer(self, m); },
     [](const resumed& m) { m.run(); },
   };
 }

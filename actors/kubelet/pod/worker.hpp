@@ -6,31 +6,15 @@
 #include "actors/kubelet/disks/mounter.hpp"
 #include "actors/kubelet/engine/protocol.hpp"
 #include "actors/kubelet/pod/make.hpp"
+#include "actors/kubelet/pod/services.hpp"
 #include "actors/kubelet/protocol.hpp"
+#include "actors/kubelet/references/keeper.hpp"
+#include "config/base/board.hpp"
 #include "runtime/host/machine.hpp"
 
 #include <memory>
-#include <mutex>
 
 namespace troupe::kubelet {
-
-/// The Services of the cluster, as last seen: written by the manager, read when a container starts.
-class service_board {
-public:
-  using list = std::shared_ptr<const std::vector<service>>;
-  list read() const {
-    std::lock_guard lock(mutex_);
-    return list_;
-  }
-  void write(list now) {
-    std::lock_guard lock(mutex_);
-    list_ = std::move(now);
-  }
-
-private:
-  mutable std::mutex mutex_;
-  list list_ = std::make_shared<const std::vector<service>>();
-};
 
 /// What all workers of a node share.
 struct worker_settings {
@@ -38,16 +22,17 @@ struct worker_settings {
   engine::engine_actor engine;
   recorder_actor recorder;
   manager_actor manager;
+  referenced::keeper_actor references;
   mounting::mounter_actor mounter;
   std::shared_ptr<const disks::driver> disk_driver; // null: there is no mounter
   std::shared_ptr<kernel::blocking_pool> files; // for the host's calls
   std::shared_ptr<kernel::blocking_pool> probes;
   std::shared_ptr<runtime::host> host;
   std::shared_ptr<const node_facts> node;
-  std::shared_ptr<service_board> services;
+  std::shared_ptr<board<known_services>> services; // written by the manager
   std::string runtime_name = "containerd"; // the scheme of container ids
-  duration resync = 60s;                   // looks at the runtime without being told, plus jitter
-  duration follow_contents = 10s;          // ConfigMap and Secret volumes
+  duration resync = 60s;                   // between calls of CSI drivers; for a resize that waits
+  duration follow_contents = 10s;          // between tries when a token or a volume's files fail
   /// Adds a container's devices, and what their plugins want. Blocks. Null: the pod has none.
   std::function<result<void>(const api::object&, runtime::container_config&)> equip;
 };

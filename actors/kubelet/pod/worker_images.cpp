@@ -80,8 +80,9 @@ void await_pull(pointer self, const fetching_ptr& f, const engine::pull_image& w
 
 void pull(pointer self, const fetching_ptr& f) {
   auto& s = self->state;
+  const auto& known = known_references(s);
   for (const auto& secret : s.spec.pull_secrets)
-    if (!s.known_refs.contains({true, secret}))
+    if (!known.contains({true, secret}))
       note(self, true, "FailedToRetrieveImagePullSecret",
            "The image pull secret " + secret + " is not there; pulling without it");
   note(self, false, "Pulling", "Pulling image \"" + f->name + "\"", f->container);
@@ -89,7 +90,7 @@ void pull(pointer self, const fetching_ptr& f) {
   f->began = self->now();
   report_progress(self, f, first_report);
   s.pulling = std::make_shared<const std::string>(f->name);
-  await_pull(self, f, {f->name, credentials_for(s.spec, f->name, s.known_refs), s.pulling});
+  await_pull(self, f, {f->name, credentials_for(s.spec, f->name, known), s.pulling});
 }
 
 void present(pointer self, const fetching_ptr& f, runtime::image image) {

@@ -1,5 +1,5 @@
 // How a worker makes ready what its containers need before they are created: their volumes, and
-// what the runtime is told of them. Later it keeps what follows ConfigMaps, Secrets and tokens.
+// what the runtime is told of them.
 #include "actors/kubelet/pod/volumes.hpp"
 #include "actors/kubelet/pod/worker_state.hpp"
 #include "actors/kubelet/requests.hpp"
@@ -9,20 +9,7 @@ namespace troupe::kubelet::work {
 
 namespace {
 
-constexpr auto prepare_deadline = 30s;
 constexpr auto devices_deadline = 5min; // calls to plugins have shorter ones
-
-/// Differs, as good as surely, when anything that is shown does.
-std::size_t print_of(const std::vector<runtime::content_to_show>& all) {
-  std::size_t out = 0;
-  auto add = [&out](std::size_t more) { out = (out ^ more) * 0x100000001b3U + 1; };
-  std::hash<std::string> hash;
-  for (const auto& c : all)
-    for (const auto& f : c.files)
-      for (auto more : {hash(c.path), hash(f.path), hash(f.content), std::size_t{f.mode}})
-        add(more);
-  return out;
-}
 
 container_setup problem(std::string reason, const failure& why) {
   container_setup out;
@@ -39,10 +26,10 @@ void add_message_file(const state& s, const std::string& name, std::uint32_t att
 }
 
 /// What the first container needs that does not depend on the sandbox.
-runtime::preparation plan_early(const state& s) {
+runtime::preparation plan_early(state& s) {
   const auto& node = *s.with->node;
   runtime::preparation out{.directories = directories_of(s.spec, node)};
-  if (auto contents = contents_of(s.spec, node, s.known_refs, {}, s.tokens))
+  if (auto contents = contents_of(s.spec, node, known_references(s), {}, s.tokens))
     out.contents = std::move(*contents);
   const auto& first = s.spec.init.empty() ? s.spec.containers : s.spec.init;
   if (s.seen.containers.empty() && !first.empty())
@@ -75,7 +62,10 @@ prepared plan_container(state& s, const container_to_make& what) {
                                  : std::vector<runtime::device>{};
   if (!devices)
     return {{}, problem("ContainerCreating", devices.error())};
-  auto files = preparation_of(spec, *s.with->node, s.known_refs, sandbox->ips, s.tokens);
+  if (!s.refs.fit)
+    return {{}, problem("CreateContainerConfigError", s.refs.fit.error())};
+  const auto& known = known_references(s);
+  auto files = preparation_of(spec, *s.with->node, known, sandbox->ips, s.tokens);
   if (!files)
     return {{}, problem("ContainerCreating", files.error())};
   for (auto& v : spec.volumes)
@@ -83,9 +73,9 @@ prepared plan_container(state& s, const container_to_make& what) {
       v.host_path = pod_directory(spec, *s.with->node) + "/images/" + sandbox->id + "/" + v.name;
       files->directories.push_back({.path = v.host_path, .volume = true, .layers = held->second});
     }
-  auto services = s.with->services->read();
-  container_inputs in{spec,       c,            *s.with->node, what.attempt,
-                      what.image, s.known_refs, *services,     sandbox->ips};
+  auto services = s.with->services->get().of(spec);
+  container_inputs in{spec,       c,     *s.with->node, what.attempt,
+                      what.image, known, services,      sandbox->ips};
   auto room = room_for(s, c.name);
   auto made = make_container(in, room);
   if (!made)
@@ -123,24 +113,20 @@ void add_devices(pointer self, container_setup setup, std::function<void(contain
 
 } // namespace
 
-void prepare_files(pointer self, runtime::preparation what,
-                   const std::function<void(const result<void>&)>& then) {
-  if (what == runtime::preparation{})
-    return then({});
-  const auto& with = *self->state.with;
-  auto job = [machine = with.host, what = std::move(what)] { return machine->prepare(what); };
-  kernel::run(*self, *with.files, std::move(job), prepare_deadline).then(then);
-}
-
 void prepare_early(pointer self, const std::function<void()>& then) {
   auto write = [self, then] {
     auto what = plan_early(self->state);
+    if (!self->state.seen.containers.empty()) // its volumes have their files, which follow
+      what.contents.clear();
+    else
+      self->state.contents.shown.reset();
     prepare_files(self, what, [self, what, then](const result<void>& r) {
       self->state.ahead = r ? what : runtime::preparation{};
       then();
     });
   };
-  fetch_references(self, [self, write](const result<void>&) { fetch_tokens(self, write); });
+  fetch_references(self, referenced::freshness::known,
+                   [self, write](const result<void>&) { fetch_tokens(self, write); });
 }
 
 void prepare_sandbox(pointer self, std::uint32_t attempt,
@@ -167,66 +153,24 @@ void prepare_container(pointer self, container_to_make made,
   auto next = plan_container(s, made);
   if (next.setup.problem)
     return then(std::move(next.setup));
-  auto print = print_of(next.files.contents);
+  s.contents.shown = print_of(next.files.contents);
   if (auto ahead = std::exchange(s.ahead, {}); ahead != runtime::preparation{}) {
     leave_out(next.files, ahead);
     next.setup.meanwhile = put_off(next.files, ahead);
   }
-  auto go_on = [self, print, setup = std::move(next.setup),
+  auto go_on = [self, setup = std::move(next.setup),
                 then = std::move(then)](const result<void>& r) mutable {
     if (!r)
       return then(problem("ContainerCreating", r.error()));
-    self->state.shown = print;
     add_devices(self, std::move(setup), std::move(then));
   };
-  prepare_files(self, std::move(next.files), unless_outdated(self, std::move(go_on)));
-}
-
-namespace {
-
-/// A running pod keeps the files that it has.
-void note_stale(pointer self, const failure& why) {
-  if (why.reason == reason::invalid && self->state.noted.insert("StaleVolumes").second)
-    note(self, true, "FailedMount", "The pod's volumes are not updated: " + why.message);
-}
-
-void show_again(pointer self) {
-  auto& s = self->state;
-  const auto* sandbox = current(s.seen);
-  if (sandbox == nullptr)
-    return;
-  auto now = contents_of(s.spec, *s.with->node, s.known_refs, sandbox->ips, s.tokens);
-  if (!now)
-    return note_stale(self, now.error());
-  s.noted.erase("StaleVolumes");
-  if (print_of(*now) == s.shown)
-    return;
-  runtime::preparation what;
-  what.contents = std::move(*now);
-  s.ahead = {};
-  prepare_files(self, what, [self, print = print_of(what.contents)](const result<void>& r) {
-    if (r) // else the next round tries again
-      self->state.shown = print;
-  });
-}
-
-} // namespace
-
-void follow_contents(pointer self) {
-  auto& s = self->state;
-  if (s.busy || s.gone || !s.object || current(s.seen) == nullptr || s.seen.containers.empty())
-    return;
-  if (std::exchange(s.following, true)) // a slow master is not asked all the more
-    return;
-  fetch_tokens(self, [self] {
-    fetch_references(self, [self](const result<void>& r) {
-      self->state.following = false;
-      if (r)
-        show_again(self);
-      else
-        note_stale(self, r.error());
-    });
-  });
+  prepare_files(self, std::move(next.files),
+                [self, go_on = unless_outdated(self, std::move(go_on))](
+                  const result<void>& r) mutable {
+                  if (!r)
+                    self->state.contents.shown.reset();
+                  go_on(r);
+                });
 }
 
 } // namespace troupe::kubelet::work

@@ -1,74 +1,73 @@
-// How a worker reads the ConfigMaps and Secrets that its pod names: a few at a time, and no more
-// than a pod may have.
-#include "actors/kubelet/pod/base64.hpp"
+// How a worker gets the ConfigMaps and Secrets that its pod names from their keeper: a few at a
+// time, and no more than a pod may have.
 #include "actors/kubelet/pod/worker_state.hpp"
-#include "actors/kubelet/requests.hpp"
-
-#include <nlohmann/json.hpp>
 
 namespace troupe::kubelet::work {
 namespace {
 
-constexpr duration rare_look = 5min;
+using referenced::freshness;
+
 constexpr duration heavy_look = 5s;
 constexpr std::size_t heavy_references = 2U << 20U; // bytes
 constexpr std::size_t cost_of_request = 16U << 10U; // bytes, also for what does not exist
 constexpr std::size_t requests_at_once = 8;
+constexpr duration keeper_deadline = 3 * client::call_deadline;
 
 /// One reading of all of them.
 struct reference_reading {
   std::vector<reference> wanted;
-  references fresh;
+  std::set<reference> asked;
   allowance room = allowance::of_references();
   result<void> fits;
   result<void> answered;
 };
 
-/// Adds the keys of a ConfigMap or Secret as bytes.
-result<void> add_keys(const reference& of, const api::response& answer, reference_reading& to) {
-  using json = nlohmann::json;
-  auto object = answer.body ? json::parse(*answer.body, nullptr, false) : json();
+result<void> count_keys(const reference& of, const referenced::content& found, allowance& room) {
   auto title = (of.secret ? "secret " : "configmap ") + of.name;
-  auto take = [&](const char* field, bool encoded, const reference& as) -> result<void> {
-    auto& keys = to.fresh[as];
-    if (object.is_object() && object.contains(field) && object[field].is_object())
-      for (const auto& [key, value] : object[field].items())
-        if (value.is_string()) {
-          auto bytes = encoded ? from_base64(value.get<std::string>()) : value.get<std::string>();
-          CHECK_RETURN(to.room.take(key.size() + bytes.size(), title));
-          keys[key] = std::move(bytes);
-        }
-    return {};
-  };
-  CHECK_RETURN(take("data", of.secret, of));
-  return of.secret ? result<void>()
-                   : take("binaryData", true, {.secret = false, .name = of.name, .binary = true});
+  for (const auto* keys : {&found.data, &found.binary})
+    for (const auto& [key, value] : *keys)
+      CHECK_RETURN(room.take(key.size() + value.size(), title));
+  return {};
 }
 
-/// Every pod shows the cluster's CA, which hardly ever changes: that alone is seldom read again.
-/// Much is not read again for each of many containers.
-bool refs_are_due(const state& s, const std::set<reference>& wanted, instant now) {
-  static const reference root_ca{false, "kube-root-ca.crt"};
-  auto rare = wanted.size() == 1 && s.known_refs.contains(root_ca);
-  if (!rare && s.refs_bytes < heavy_references)
-    return true;
-  return now - s.refs_read >= (rare ? rare_look : heavy_look);
-}
+referenced::pod_id id_of(const state& s) { return {s.with->node->name, s.uid}; }
 
-void read_reference(pointer self, const reference& ref,
+void read_reference(pointer self, const reference& ref, freshness how,
                     const std::shared_ptr<reference_reading>& all, std::function<void()> then) {
   const auto& s = self->state;
-  auto request = get_request(node_user(s.with->node->name),
-                             {"", ref.secret ? "secrets" : "configmaps", s.spec.meta.ns, ref.name});
-  self->ask(s.with->api, client::call{std::move(request)}, client::call_deadline)
-    .then([ref, all, then = std::move(then)](const result<client::called>& r) {
-      auto failed = r ? failure_in(r->answer) : std::optional(r.error());
-      if (!failed && all->fits)
-        all->fits = add_keys(ref, r->answer, *all);
-      else if (failed && failed->reason != reason::not_found)
-        all->answered = std::move(*failed);
+  if (!ref.secret && ref.name == "kube-root-ca.crt") // every pod shows it, and it hardly changes
+    how = freshness::known;
+  all->asked.insert(ref);
+  self
+    ->ask(s.with->references, referenced::use_object{id_of(s), self, s.spec.meta.ns, ref, how},
+          keeper_deadline)
+    .then([self, ref, all, then = std::move(then)](const result<referenced::object_is>& r) {
+      if (!r) {
+        all->answered = r.error();
+        return then();
+      }
+      // Taken as it comes, so that two readings at once never go back to an older version.
+      if (auto& refs = self->state.refs; std::exchange(refs.held[ref], r->now) != r->now)
+        refs.decoded.reset();
+      if (r->now && all->fits)
+        all->fits = count_keys(ref, *r->now, all->room);
       then();
     });
+}
+
+void end_reading(pointer self, const reference_reading& all, freshness how) {
+  auto& s = self->state;
+  s.refs.fit = all.fits;
+  s.refs.complete = all.fits.has_value();
+  s.refs.bytes = all.room.used();
+  if (how == freshness::newest)
+    s.refs.read_at = self->monotonic();
+  if (all.fits)
+    return;
+  // Those up to the bound stay watched: the pod fits again only when one of them shrinks.
+  s.refs.held.clear();
+  s.refs.decoded.reset();
+  self->tell(s.with->references, referenced::use_only{id_of(s), all.asked});
 }
 
 struct turn_taking {
@@ -95,31 +94,53 @@ void in_turns(turn begin, std::function<void()> then) {
   take_turns(std::make_shared<turn_taking>(turn_taking{std::move(begin), std::move(then)}));
 }
 
-void fetch_references(pointer self, std::function<void(result<void>)> then) {
+void fetch_references(pointer self, freshness how, std::function<void(result<void>)> then) {
+  const auto& refs = self->state.refs;
+  if (refs.bytes >= heavy_references && self->monotonic() - refs.read_at < heavy_look)
+    how = freshness::known; // much is not read again for each of many containers
   auto wanted = needed(self->state.spec);
-  if (wanted.empty() || !refs_are_due(self->state, wanted, self->now()))
-    return then(self->state.refs_fit);
+  // Charts leave `imagePullSecrets: [{name: ""}]`, and no node may ask for that.
+  std::erase_if(wanted, [](const reference& one) { return one.name.empty(); });
   auto all = std::make_shared<reference_reading>();
   all->wanted.assign(wanted.begin(), wanted.end());
   all->fits = all->room.take(wanted.size() * cost_of_request,
                              std::to_string(wanted.size()) + " names, which count 16 KiB each");
   in_turns(
-    [self, all](std::size_t i, const std::function<void()>& ended) {
+    [self, all, how](std::size_t i, const std::function<void()>& ended) {
+      if (self->state.at_rest)
+        all->answered = failure{reason::gone, "the pod is over"};
       if (i == all->wanted.size() || !all->fits || !all->answered)
         return false;
-      read_reference(self, all->wanted[i], all, ended);
+      read_reference(self, all->wanted[i], how, all, ended);
       return true;
     },
-    [self, all, then = std::move(then)] {
+    [self, all, how, then = std::move(then)] {
       if (!all->answered)
         return then(all->answered);
-      auto& s = self->state;
-      s.known_refs = all->fits ? std::move(all->fresh) : references{};
-      s.refs_read = self->now();
-      s.refs_bytes = all->room.used();
-      s.refs_fit = all->fits;
+      end_reading(self, *all, how);
       then(all->fits);
     });
+}
+
+const references& known_references(state& s) {
+  if (s.refs.decoded)
+    return *s.refs.decoded;
+  auto& out = s.refs.decoded.emplace();
+  for (const auto& [ref, found] : s.refs.held) {
+    if (!found)
+      continue;
+    out[ref] = found->data;
+    if (!ref.secret)
+      out[{.secret = false, .name = ref.name, .binary = true}] = found->binary;
+  }
+  return out;
+}
+
+void release_references(pointer self) {
+  auto& s = self->state;
+  s.refs = {};
+  s.tokens.clear();
+  self->tell(s.with->references, referenced::use_only{id_of(s)});
 }
 
 } // namespace troupe::kubelet::work

@@ -15,6 +15,7 @@ void take_answer(pointer self, const sizes& wanted, const room_answer& answer) {
   auto& s = self->state;
   if (answer.is == room_answer::verdict::granted) {
     grant(s.spec, wanted, s.seen, s.known.resize);
+    s.contents.unshown = true; // the downward API shows sizes
     return note(self, false, "ResizeStarted", "Pod resize started");
   }
   waiting why{answer.is == room_answer::verdict::deferred ? "Deferred" : "Infeasible",

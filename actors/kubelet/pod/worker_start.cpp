@@ -206,7 +206,8 @@ void start(pointer self, const start_container& what, step_done then) {
   a->number = what.attempt;
   a->then = std::move(then);
   note_start(s.known, s.seen, c->name, self->now());
-  fetch_references(self, unless_outdated(self, [self, a](const result<void>& r) {
+  fetch_references(self, referenced::freshness::newest,
+                   unless_outdated(self, [self, a](const result<void>& r) {
                      if (!r)
                        return failed(self, a, {"CreateContainerConfigError", r.error().message});
                      fetch_tokens(self, unless_outdated(self, [self, a] { find_images(self, a); }));

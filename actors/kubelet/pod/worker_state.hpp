@@ -11,6 +11,7 @@
 #include "actors/kubelet/pod/worker.hpp"
 
 #include <functional>
+#include <list>
 #include <map>
 #include <set>
 #include <string>
@@ -32,6 +33,29 @@ struct disk_state {
   bool released = false;
 };
 
+/// The pod's ConfigMaps and Secrets.
+struct reference_state {
+  std::map<reference, referenced::content_ptr> held;
+  std::optional<references> decoded; // a copy of them, while containers are being made
+  result<void> fit;                  // a failure: they are more than a pod may have
+  bool complete = false;             // all that the pod names are held
+  std::size_t bytes = 0;             // as an allowance counts them
+  duration read_at{};                // monotonic: when they were last the newest
+};
+
+/// The files that follow those, tokens and the pod's own fields.
+struct content_state {
+  std::optional<std::size_t> shown; // a print of what was last sent to the machine
+  bool unread = false;              // the keeper of references is to be asked again
+  bool unshown = false;             // what the files are made of has changed
+  bool following = false;           // references or tokens are being fetched for them
+  bool failed = false;              // try again with the timer
+  duration next_token{};            // monotonic: after a failure none is asked for before
+  std::uint64_t timer = 0;
+  duration timer_at = duration::max();     // monotonic
+  std::list<std::function<void()>> writes; // the first one is under way
+};
+
 struct state {
   state() = default;
   std::shared_ptr<const worker_settings> with;
@@ -43,16 +67,12 @@ struct state {
   std::map<std::string, std::vector<std::string>> layers; // of the sandbox's image volumes, by name
   std::string stopped;  // the last sandbox that is known to have given its network back
   bool at_rest = false; // it is over, and has given back all but its files
-  references known_refs;
-  instant refs_read{};
-  std::size_t refs_bytes = 0; // as an allowance counts them
-  result<void> refs_fit;      // a failure: they are more than a pod may have, and none is known
+  reference_state refs;
+  content_state contents;
   std::map<std::string, std::size_t> built; // bytes of each container's last configuration
-  bool following = false; // they are being read again
   held_tokens tokens;
   disk_state mounts;
   runtime::preparation ahead; // made for the first container while the runtime was at work
-  std::size_t shown = 0; // a print of what its volumes show
   std::string handler;   // of its RuntimeClass
   runtime::pod_state seen;
   memory known;
@@ -159,9 +179,6 @@ void add_last_words(state& s);
 /// worker_prepare.cpp
 /// What can be written while the sandbox is being made. What fails is found with a container.
 void prepare_early(pointer self, const std::function<void()>& then);
-/// Has the machine make it; `then` at once where there is nothing to make.
-void prepare_files(pointer self, runtime::preparation what,
-                   const std::function<void(const result<void>&)>& then);
 void prepare_sandbox(pointer self, std::uint32_t attempt,
                      std::function<void(result<runtime::sandbox_config>)> then);
 struct container_to_make {
@@ -180,8 +197,17 @@ struct container_setup {
 /// Makes what the container mounts. There must be a sandbox.
 void prepare_container(pointer self, container_to_make made,
                        std::function<void(container_setup)> then);
-/// Writes files of ConfigMaps, Secrets and the pod's own fields that changed.
+
+/// worker_contents.cpp
+/// Differs, as good as surely, when anything that is shown does.
+std::size_t print_of(const std::vector<runtime::content_to_show>& all);
+/// Has the machine make it, after what was asked for before; `then` at once where there is nothing
+/// to make.
+void prepare_files(pointer self, runtime::preparation what,
+                   const std::function<void(const result<void>&)>& then);
+/// Does what `state::contents` says is due, and sets the timer for what will be.
 void follow_contents(pointer self);
+void take_contents_timer(pointer self, const contents_due& m);
 
 /// worker_references.cpp
 /// Begins the request of this number, from 0, and calls `ended` when it is answered, in a later
@@ -189,9 +215,14 @@ void follow_contents(pointer self);
 using turn = std::function<bool(std::size_t number, const std::function<void()>& ended)>;
 /// A few requests at a time, however many one pod needs; `then` after the last answer.
 void in_turns(turn begin, std::function<void()> then);
-/// Reads the ConfigMaps and Secrets that the pod names; `then` when all are answered. Fails with
+/// Gets the ConfigMaps and Secrets that the pod names; `then` when all are answered. Fails with
 /// `invalid` when they are more than a pod may have.
-void fetch_references(pointer self, std::function<void(result<void>)> then);
+void fetch_references(pointer self, referenced::freshness how,
+                      std::function<void(result<void>)> then);
+/// Those that were fetched and exist. Valid within the current message.
+const references& known_references(state& s);
+/// The pod needs neither them nor its tokens any more.
+void release_references(pointer self);
 
 /// worker_disks.cpp
 /// Whether claims, CSI or NFS volumes have to be mounted before anything starts.

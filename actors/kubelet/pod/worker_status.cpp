@@ -49,7 +49,13 @@ bool caught_up(const state& s) {
 
 json status_of_object(const state& s) {
   auto raw = api::peek_raw(*s.object->body, {"status"});
-  return raw ? parsed(*raw) : json(nullptr);
+  auto out = raw ? parsed(*raw) : json(nullptr);
+  // A patch drops the null that was told. Without it the same status would be told again.
+  if (auto all = out.find("conditions"); all != out.end() && all->is_array())
+    for (auto& condition : *all)
+      if (condition.is_object() && condition.value("type", "") == "PodScheduled")
+        condition.emplace("lastProbeTime", nullptr);
+  return out;
 }
 
 /// The status as the API has it, with our own last words in place of what it may not show yet.
@@ -112,15 +118,20 @@ bool contradicted(const state& s, const json& ours) {
 
 void send(pointer self, json status);
 
-void told(pointer self, const std::string& text, const result<client::called>& r) {
+void told(pointer self, const result<client::called>& r) {
   auto& s = self->state;
+  std::string text;
+  text.swap(s.under_way);
   s.telling = false;
   auto why = r ? failure_in(r->answer) : std::optional(r.error());
   if (!why) {
-    s.told = text;
+    s.told = std::move(text);
     s.told_at = r->answer.version;
+    if (s.object->meta.version > s.told_at) // others wrote meanwhile, perhaps over it
+      self->after(0ns, look_again{});
   } else if (why->reason == reason::not_found || why->reason == reason::conflict) {
     s.to_tell.clear(); // it is gone, or another one: the watch will say
+    self->after(s.with->follow_contents, look_again{}); // unless the write only lost a race
   } else if (s.to_tell.empty()) {
     kernel::trace::also_caused_by(s.to_tell_of);
     self->after(1s, look_again{});
@@ -156,7 +167,7 @@ void make_patch(json& status) {
 void send(pointer self, json status) {
   auto& s = self->state;
   s.telling = true;
-  auto text = s.under_way = std::exchange(s.to_tell, {});
+  s.under_way = std::exchange(s.to_tell, {});
   make_patch(status);
   for (auto type : passing_conditions) // to delete what is not there does no harm
     if ((s.told.find(type) != std::string::npos || s.object->body->find(type) != std::string::npos)
@@ -169,7 +180,7 @@ void send(pointer self, json status) {
                   "status", std::move(body));
   request.patch = api::patch_type::strategic;
   self->ask(s.with->api, client::call{std::move(request)}, client::call_deadline)
-    .then([self, text](const result<client::called>& r) { told(self, text, r); });
+    .then([self](const result<client::called>& r) { told(self, r); });
 }
 
 } // namespace

@@ -17,9 +17,13 @@ struct open_more {
 namespace {
 
 constexpr std::uint32_t opened_at_once = 20;
+constexpr std::size_t waiting_questions = 65'536; // while the keeper of references restarts
 constexpr duration open_every = 50ms;
 constexpr duration knock_every = 500ms; // while the masters refuse, or are away
 constexpr duration hollow_hurry = 1s;   // thousands may be waiting for a master
+constexpr duration hollow_housekeeping = 3 * client::inform_every;
+constexpr duration hollow_log_period = 24h; // their pods have no logs
+constexpr std::size_t hollow_counted_events = 32;
 
 /// What all hollow nodes of a process are made of.
 struct mould {
@@ -64,6 +68,9 @@ kernel::child hollow_node(const kernel::process_ptr& process, const mould& of,
   k.probes = k.files;
   k.runtime_name = "simulated";
   k.hurry = hollow_hurry;
+  k.housekeeping = hollow_housekeeping;
+  k.log_period = hollow_log_period;
+  k.counted_events = hollow_counted_events;
   auto tree = kubelet::assemble(process, std::move(k)).tree;
   const client::informer_settings watch{.what = kubelet::pods_of(name), .servers = {api.handle()}};
   tree.children.insert(
@@ -122,9 +129,15 @@ opener_actor::behavior_type opener(opener_ptr self, const opener_state& first) {
 
 } // namespace
 
-kernel::child hollow_nodes(const kernel::process_ptr& process, const settings::node& with,
-                           kubelet::settings like, client::api_servers masters) {
+std::vector<kernel::child> hollow_nodes(const kernel::process_ptr& process,
+                                        const settings::node& with, kubelet::settings like,
+                                        client::api_servers masters) {
   const kernel::stable<kernel::supervisor_actor> nodes{process};
+  // One keeper for all: a watch for each node and namespace would be one for nearly each pod.
+  const kernel::stable<kubelet::referenced::keeper_actor> references{process, waiting_questions};
+  const kubelet::referenced::keeper_settings keeps{
+    .api = like.api, .poll = std::max<duration>(like.follow_contents, 1s)};
+  like.references = references.handle();
   opener_state first;
   first.process = process;
   first.api = like.api;
@@ -142,7 +155,11 @@ kernel::child hollow_nodes(const kernel::process_ptr& process, const settings::n
                                                                                       first);
                                    }}},
                    .strategy = kernel::strategy::rest_for_one};
-  return {.name = "hollow", .spawn = kernel::subtree(std::move(all))};
+  auto keeper = [keeps](const kernel::place& at) {
+    return kubelet::referenced::spawn_keeper(at, keeps);
+  };
+  return {{.name = "hollow-references", .spawn = keeper, .slot = references.slot()},
+          {.name = "hollow", .spawn = kernel::subtree(std::move(all))}};
 }
 
 } // namespace troupe::program

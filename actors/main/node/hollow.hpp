@@ -8,10 +8,11 @@
 
 namespace troupe::program {
 
-/// The hollow nodes of `with`. They start a few at a time, once the masters let this node speak for
-/// them; until then standard error says what is missing, once. `like`: the settings of this node's
-/// own kubelet, with `files` and `machine`.
-kernel::child hollow_nodes(const kernel::process_ptr& process, const settings::node& with,
-                           kubelet::settings like, client::api_servers masters);
+/// The hollow nodes of `with`, and their keeper of references. They start a few at a time, once the
+/// masters let this node speak for them; until then standard error says what is missing, once.
+/// `like`: the settings of this node's own kubelet, with `files` and `machine`.
+std::vector<kernel::child> hollow_nodes(const kernel::process_ptr& process,
+                                        const settings::node& with, kubelet::settings like,
+                                        client::api_servers masters);
 
 } // namespace troupe::program

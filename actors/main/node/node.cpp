@@ -60,6 +60,7 @@ result<secrets> load_secrets(const settings::node& with) {
 }
 
 constexpr std::size_t most_readers = 500; // of logs; a follower is one for as long as it lasts
+constexpr std::size_t most_waiting = 65'536; // calls, or jobs on files: all pods may start at once
 
 /// A node that is being assembled; lives until the program ends.
 class node {
@@ -98,7 +99,7 @@ private:
   result<kernel::tree> kubelet_tree();
   result<kernel::child> network_child();
   kernel::child names_child();
-  result<kernel::child> hollow_child();
+  result<std::vector<kernel::child>> hollow_children();
   kernel::child chaos_child();
   kernel::child checkup_child();
   result<join::claimant> claimant();
@@ -126,7 +127,8 @@ private:
   kernel::stable<usage::meter_actor> meter_{host_.process()};
   kernel::stable<chaos::agent_actor> chaos_{host_.process()};
   kernel::stable<trace_reader_actor> trace_;
-  std::shared_ptr<kernel::blocking_pool> files_ = kernel::make_blocking_pool("files", 2);
+  std::shared_ptr<kernel::blocking_pool> files_ =
+    kernel::make_blocking_pool("files", 2, most_waiting);
   std::shared_ptr<kernel::blocking_pool> network_pool_ = kernel::make_blocking_pool("network", 1);
   std::shared_ptr<kernel::blocking_pool> logs_ = kernel::make_elastic_pool("logs", most_readers);
   std::shared_ptr<kernel::blocking_pool> hollow_pool_; // null: there are no hollow nodes
@@ -348,10 +350,10 @@ kernel::child node::names_child() {
           .spawn = [d](const kernel::place& at) { return names::spawn_names(at, d); }};
 }
 
-result<kernel::child> node::hollow_child() {
+result<std::vector<kernel::child>> node::hollow_children() {
   auto like = wishes_.values;
   like.api = api_;
-  like.files = hollow_pool_ = kernel::make_blocking_pool("hollow", 1, 2 * with_.hollow + 4096);
+  like.files = hollow_pool_ = kernel::make_blocking_pool("hollow", 1, 2 * with_.hollow + most_waiting);
   OR_RETURN(like.machine, kubelet_.machine()->facts());
   return hollow_nodes(host_.process(), with_, std::move(like), masters_->servers());
 }
@@ -401,8 +403,10 @@ result<kernel::tree> node::tree() {
   kernel::tree out;
   out.children = {
     {.name = "api",
-     .spawn = [known = claim.servers](
-                const kernel::place& at) { return client::spawn_failover(at, known); },
+     .spawn =
+       [known = claim.servers](const kernel::place& at) {
+         return client::spawn_failover(at.with_mailbox(most_waiting), known);
+       },
      .slot = api_.slot()},
     masters_->follower([this](const std::string& name) { be_called(name); }),
     std::move(certificates),
@@ -415,8 +419,8 @@ result<kernel::tree> node::tree() {
   if (dns_.server)
     out.children.push_back(names_child());
   if (up::has_hollow_nodes(with_)) {
-    OR_RETURN(auto hollow, hollow_child());
-    out.children.push_back(std::move(hollow));
+    OR_RETURN(auto hollow, hollow_children());
+    out.children.insert(out.children.end(), hollow.begin(), hollow.end());
   } else if (with_.hollow > 0) {
     std::cerr << "troupe: hollowNodes is passed over: it needs runtime: simulated" << std::endl;
   }

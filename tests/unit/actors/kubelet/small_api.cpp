@@ -64,6 +64,11 @@ void merge_status(json& into, json patch) {
   into.merge_patch(patch);
 }
 
+struct beat {
+  using local_only = void;
+};
+using beating_api = client::api_actor::extend<proto::tell<beat>>;
+
 const char* verb_name(api::verb v) {
   return v == api::verb::get      ? "get"
          : v == api::verb::create ? "create"
@@ -106,6 +111,8 @@ void small_api::remove_pod(const std::string& name, std::int64_t grace, instant 
 
 api::response small_api::serve(const api::request& asked, instant now) {
   before(asked);
+  if (forbids && forbids(asked))
+    return refused(403, "Forbidden");
   if (!takes_status && asked.resource == "pods" && asked.subresource == "status")
     return refused(503, "ServiceUnavailable");
   ++requests[std::string(verb_name(asked.verb)) + " " + asked.resource
@@ -154,8 +161,38 @@ api::response small_api::serve(const api::request& asked, instant now) {
   }
 }
 
+result<client::watch_opened> small_api::open(const api::request& asked, instant now) {
+  before(asked);
+  if (forbids && forbids(asked))
+    return failure{reason::forbidden, "no such watch"};
+  ++requests["watch " + asked.resource];
+  const auto& selector = asked.options.field_selector;
+  auto& made = watches[++streams_];
+  made.key = asked.resource + "/" + asked.ns + "/" + selector.substr(selector.find('=') + 1);
+  made.asked_at = now;
+  if (const auto* there = find(made.key))
+    made.ready.push_back({api::event::kind::added, object_of(*there), {}});
+  return client::watch_opened{streams_};
+}
+
+void small_api::flush(watch& w, bool heartbeat) const {
+  if (w.asked.open() && !watches_lag && !w.ready.empty()) {
+    client::events one;
+    one.list.push_back(w.ready.front());
+    w.ready.erase(w.ready.begin());
+    w.asked.answer(std::move(one));
+  } else if (heartbeat) {
+    w.asked.answer(client::events{});
+  }
+}
+
 void small_api::publish(const std::string& resource, api::event::kind what, const json& object) {
   on_change();
+  for (auto& [id, w] : watches)
+    if (w.key == key_of(resource, object)) {
+      w.ready.push_back({what, object_of(object), {}});
+      flush(w, false);
+    }
   if (resource != "pods" && resource != "services")
     return;
   auto news = std::make_shared<client::informed::news>();
@@ -196,19 +233,33 @@ std::vector<std::string> small_api::events() const {
 }
 
 client::api_actor spawn_api(const kernel::place& at, std::shared_ptr<small_api> state) {
-  return kernel::spawn<client::api_actor, kernel::stateless>(
-    at, [state](kernel::self_ptr<client::api_actor, kernel::stateless> self) {
-      return client::api_actor::behavior_type{
+  return kernel::spawn<beating_api, kernel::stateless>(
+    at, [state](kernel::self_ptr<beating_api, kernel::stateless> self) {
+      self->after(client::heartbeat / 2, beat{});
+      return beating_api::behavior_type{
         [self, state](const client::call& m) -> kernel::reply<client::called> {
           return client::called{state->serve(m.what, self->now())};
         },
-        [](const client::open_watch&) -> kernel::reply<client::watch_opened> {
-          return client::watch_opened{};
+        [self, state](const client::open_watch& m) -> kernel::reply<client::watch_opened> {
+          return kernel::answer(state->open(m.what, self->now()));
         },
-        [](const client::next_events&) -> kernel::reply<client::events> {
-          return client::events{};
+        [self, state](const client::next_events& m) -> kernel::reply<client::events> {
+          auto found = state->watches.find(m.stream);
+          if (found == state->watches.end())
+            return kernel::answer(failure{reason::gone, "the watch is gone"});
+          auto later = found->second.asked = self->promise<client::events>();
+          found->second.asked_at = self->now();
+          state->flush(found->second, false);
+          return later;
         },
-        [](const client::close_watch&) {},
+        [state](const client::close_watch& m) { state->watches.erase(m.stream); },
+        [self, state](const beat&) {
+          std::erase_if(state->watches,
+                        [&](const auto& w) { return self->now() - w.second.asked_at > 1min; });
+          for (auto& [id, w] : state->watches)
+            state->flush(w, true);
+          self->after(client::heartbeat / 2, beat{});
+        },
       };
     });
 }

@@ -1,8 +1,9 @@
 // An API server of a few lines for a kubelet in a simulated world: objects by name, merge patches,
-// deletion with grace, and an informer that tells of pods and services.
+// deletion with grace, watches of single objects, and an informer that tells of pods and services.
 #pragma once
 
 #include "actors/client/informer.hpp"
+#include "actors/kernel/ask.hpp"
 #include "tests/support/deterministic.hpp"
 
 #include <nlohmann/json.hpp>
@@ -26,6 +27,19 @@ struct small_api {
   std::function<void(const api::request&)> before = [](const auto&) {}; // each is served
   bool gives_tokens = true; // else serviceaccounts/token is 500
   bool takes_status = true; // else pods/status is 503
+  std::function<bool(const api::request&)> forbids; // unset: nothing
+
+  struct watch {
+    std::string key;
+    std::vector<api::event> ready{};
+    kernel::promise<client::events> asked{};
+    instant asked_at{};
+  };
+  std::map<std::uint64_t, watch> watches; // clearing it is a master's restart
+  bool watches_lag = false;               // their events are held back
+  result<client::watch_opened> open(const api::request& asked, instant now);
+  /// Answers who waits, if there are events or it is time for a heartbeat.
+  void flush(watch& w, bool heartbeat) const;
 
   /// What a client does; tells the subscribers.
   void put(const std::string& resource, json object);
@@ -44,6 +58,7 @@ struct small_api {
 
 private:
   std::vector<std::string> event_order_;
+  std::uint64_t streams_ = 0;
 };
 
 client::api_actor spawn_api(const kernel::place& at, std::shared_ptr<small_api> state);

@@ -110,6 +110,10 @@ struct node {
     root = kernel::spawn_supervisor(world.at("kubelet"), parts.tree);
   }
 
+  node(const node&) = delete;
+  node& operator=(const node&) = delete;
+  ~node() { api->watches.clear(); } // their promises hold actors
+
   void create(const std::string& name, const std::string& spec) {
     api->put("pods",
              json::parse(R"({"apiVersion":"v1","kind":"Pod","metadata":{"name":")" + name
