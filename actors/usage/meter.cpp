@@ -3,6 +3,7 @@
 #include "actors/api/http/mapping.hpp"
 #include "actors/usage/pages.hpp"
 #include "actors/usage/resources.hpp"
+#include "config/base/effort.hpp"
 
 #include <ctime>
 
@@ -19,10 +20,23 @@ struct tick {
 using meter_interface = meter_actor::extend<proto::tell<tick>>;
 using taker = std::function<void(const result<reading>&)>;
 
+/// What one version of a pod says: its running containers and its group.
+struct outlined {
+  revision version{};
+  pod_reading pod;
+};
+using outlines = std::map<std::string, std::shared_ptr<const outlined>>; // by uid
+
+struct measured {
+  reading figures;
+  std::shared_ptr<const outlines> known;
+};
+
 struct meter_state {
   meter_state() = default;
   meter_dependencies with;
   rates past;
+  std::shared_ptr<const outlines> known = std::make_shared<const outlines>();
   bool busy = false;
   std::vector<taker> served;              // by the reading under way
   std::vector<taker> waiting;             // for the next
@@ -30,15 +44,30 @@ struct meter_state {
 };
 using meter_ptr = kernel::self_ptr<meter_interface, meter_state>;
 
-pod_reading measure_pod(const api::object& o, const kubelet::node_facts& node,
-                        const kernel_files& from, detail how) {
-  auto out = outline_of(o);
-  if (out.containers.empty())
+/// Parses only the pods that have changed since `before`.
+std::shared_ptr<const outlines> outlines_of(const std::vector<api::object_ptr>& pods,
+                                            const kubelet::node_facts& node,
+                                            const outlines& before) {
+  auto out = std::make_shared<outlines>();
+  effort::visited(pods.size());
+  for (const auto& o : pods) {
+    auto old = before.find(o->meta.uid);
+    if (old != before.end() && old->second->version == o->meta.version) {
+      out->insert(*old);
+      continue;
+    }
+    auto pod = outline_of(*o);
+    if (!pod.containers.empty())
+      if (auto spec = kubelet::read_pod(*o))
+        pod.group = kubelet::cgroup_of(*spec, node);
+    (*out)[o->meta.uid] = std::make_shared<outlined>(outlined{o->meta.version, std::move(pod)});
+  }
+  return out;
+}
+
+pod_reading measure_pod(pod_reading out, const kernel_files& from, detail how) {
+  if (out.group.empty())
     return out;
-  auto spec = kubelet::read_pod(o);
-  if (!spec)
-    return out;
-  out.group = kubelet::cgroup_of(*spec, node);
   out.used = from.of_group(out.group, how);
   for (auto& c : out.containers) {
     c.group = from.container_group(out.group, c.id);
@@ -52,8 +81,8 @@ pod_reading measure_pod(const api::object& o, const kubelet::node_facts& node,
 }
 
 /// Blocks. The clocks are read here, beside the counters: a wait for the thread would bend rates.
-result<reading> measure(const std::vector<api::object_ptr>& pods, const kubelet::node_facts& node,
-                        runtime::host& host, detail how) {
+result<reading> measure(const std::vector<api::object_ptr>& pods, const outlines& known,
+                        const kubelet::node_facts& node, runtime::host& host, detail how) {
   kernel_files from;
   reading out;
   timespec up{};
@@ -64,7 +93,7 @@ result<reading> measure(const std::vector<api::object_ptr>& pods, const kubelet:
               .started = std::chrono::round<std::chrono::seconds>(out.at - out.steady),
               .used = from.of_machine()};
   for (const auto& o : pods)
-    out.pods.push_back(measure_pod(*o, node, from, how));
+    out.pods.push_back(measure_pod(known.at(o->meta.uid)->pod, from, how));
   if (how == detail::all) {
     OR_RETURN(auto facts, host.facts());
     out.cpus = facts.cpus;
@@ -111,14 +140,20 @@ void begin_reading(meter_ptr self) {
         return end_reading(self, found.error());
       const auto& with = self->state.with;
       auto work = [pods = std::move(found->all), node = with.node, host = with.host,
-                   claims = with.claims, how] {
-        auto out = measure(pods, *node, *host, how);
-        if (out && claims && how == detail::all)
-          out->claims = claims->uses();
-        return out;
+                   claims = with.claims, before = self->state.known, how]() -> result<measured> {
+        auto known = outlines_of(pods, *node, *before);
+        OR_RETURN(auto out, measure(pods, *known, *node, *host, how));
+        if (claims && how == detail::all)
+          out.claims = claims->uses();
+        return measured{std::move(out), std::move(known)};
       };
       kernel::run(*self, *with.files, std::move(work), step_deadline)
-        .then([self, how](result<reading> r) { ask_runtime(self, std::move(r), how); });
+        .then([self, how](result<measured> r) {
+          if (!r)
+            return end_reading(self, r.error());
+          self->state.known = std::move(r->known);
+          ask_runtime(self, std::move(r->figures), how);
+        });
     });
 }
 
