@@ -28,13 +28,14 @@ void look(pointer self) {
 }
 
 void take(names_state& s, const client::informed::news& news) {
-  if (news.resource == "services") {
-    s.services_told = news.upto;
+  auto of_services = news.resource == "services";
+  (of_services ? s.services_told : s.slices_told) = news.upto;
+  if (news.events.empty() && !news.whole)
+    return; // a bookmark need not wake the server
+  if (of_services)
     s.with.server->apply(dns::services_in(news.events, news.whole));
-  } else {
-    s.slices_told = news.upto;
+  else
     s.with.server->apply(dns::slices_in(news.events, news.whole));
-  }
 }
 
 } // namespace

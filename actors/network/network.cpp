@@ -132,16 +132,19 @@ void work_on_pods(pointer self) {
   auto& s = self->state;
   if (!s.with.drivers.pods || !s.known->nodes_known())
     return;
-  auto plan = s.known->pods();
-  if (s.pods.done != 0 && !s.pods.due && s.pods.failure.empty() && plan == s.shown_pods)
+  auto in_place = s.pods.done != 0 && !s.pods.due && s.pods.failure.empty();
+  if (!s.known->take_nodes_changed() && in_place)
+    return;
+  auto plan = std::make_shared<const netd::podnet_plan>(s.known->pods());
+  if (in_place && *plan == s.shown_pods)
     return;
   begin(s.pods);
   kernel::run(
-    *self, *s.with.pool, [pods = s.with.drivers.pods, plan] { return pods->apply(plan); },
+    *self, *s.with.pool, [pods = s.with.drivers.pods, plan] { return pods->apply(*plan); },
     s.with.within)
     .then([self, plan](const result<void>& done) {
       if (done)
-        self->state.shown_pods = plan;
+        self->state.shown_pods = *plan;
       finish(self, lane_id::pods, done);
     });
 }

@@ -1,8 +1,11 @@
 #include "actors/network/picture.hpp"
 
+#include "config/base/effort.hpp"
+
 namespace troupe::network {
 
 void picture::note(kind of, const std::vector<api::event>& events, bool whole) {
+  effort::visited(events.size());
   for (const auto& e : events)
     note_one(of, e);
   if (!whole)
@@ -11,7 +14,7 @@ void picture::note(kind of, const std::vector<api::event>& events, bool whole) {
   switch (of) {
   case kind::services: services_known_ = true; break;
   case kind::slices: slices_known_ = true; break;
-  case kind::nodes: nodes_known_ = true; break;
+  case kind::nodes: nodes_known_ = nodes_changed_ = true; break;
   }
 }
 
@@ -34,9 +37,9 @@ void picture::note_one(kind of, const api::event& e) {
     }
     gone ? routes_.remove_node(e.of->meta.name) : routes_.put_node(*e.of);
     if (auto network = gone ? std::nullopt : netd::network_of(*e.of))
-      nodes_[e.of->meta.name] = std::move(*network);
+      nodes_changed_ |= std::exchange(nodes_[e.of->meta.name], *network) != *network;
     else
-      nodes_.erase(e.of->meta.name);
+      nodes_changed_ |= nodes_.erase(e.of->meta.name) != 0;
     break;
   }
 }
@@ -63,6 +66,11 @@ void picture::forget_others(kind of, const std::vector<api::event>& present) {
         routes_.remove_node(name);
     break;
   }
+}
+
+netd::podnet_plan picture::pods() const {
+  effort::visited(nodes_.size());
+  return plan_pod_network(node_, nodes_);
 }
 
 netd::route_changes picture::take_rules() {

@@ -34,7 +34,9 @@ public:
   void put_back(const netd::route_changes& failed);
 
   bool nodes_known() const { return nodes_known_; }
-  netd::podnet_plan pods() const { return plan_pod_network(node_, nodes_); }
+  /// Whether `pods` may differ since the last call. Most changes of a Node do not concern it.
+  bool take_nodes_changed() { return std::exchange(nodes_changed_, false); }
+  netd::podnet_plan pods() const;
 
 private:
   void note_one(kind of, const api::event& e);
@@ -48,6 +50,7 @@ private:
   bool services_known_ = false;
   bool slices_known_ = false;
   bool nodes_known_ = false;
+  bool nodes_changed_ = false;
 };
 
 } // namespace troupe::network

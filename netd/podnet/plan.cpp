@@ -128,18 +128,20 @@ std::optional<pod_port> read_port(const podnet_options& o, const std::string& re
 route_difference differ(const podnet_options& o, const std::vector<host::route>& own,
                         const std::vector<host::route>& wanted) {
   route_difference out;
-  auto to = [](const std::string& destination) {
-    return [&destination](const host::route& r) { return r.destination == destination; };
-  };
+  std::map<std::string_view, const host::route*> there; // the first to each destination
+  for (const auto& r : own)
+    there.emplace(r.destination, &r);
+  std::set<std::string_view> kept;
   for (const auto& r : wanted) {
-    auto there = std::find_if(own.begin(), own.end(), to(r.destination));
-    if (there == own.end() || there->via != r.via
-        || (!r.device.empty() && there->device != r.device))
+    kept.insert(r.destination);
+    auto old = there.find(r.destination);
+    if (old == there.end() || old->second->via != r.via
+        || (!r.device.empty() && old->second->device != r.device))
       out.set.push_back(r);
   }
   for (const auto& r : own)
-    if ((is_pod_subnet(o, r.destination) || r.destination == o.service_cidr)
-        && std::none_of(wanted.begin(), wanted.end(), to(r.destination)))
+    if (!kept.contains(r.destination)
+        && (is_pod_subnet(o, r.destination) || r.destination == o.service_cidr))
       out.gone.push_back(r.destination);
   return out;
 }

@@ -64,6 +64,19 @@ TEST_CASE("network picture: nodes become routes, this one's own becomes its subn
   CHECK(p.pods().routes.empty());
 }
 
+TEST_CASE("network picture: only a change of a node's network calls for a new plan") {
+  picture p{n1};
+  const auto n2 = node("n2", "10.99.0.12", "10.244.2.0/24");
+  p.note(kind::nodes, {added(n2)}, true);
+  CHECK(p.take_nodes_changed());
+  p.note(kind::nodes, {added(n2), added(node("n3", "10.99.0.13", ""))}, false);
+  CHECK_FALSE(p.take_nodes_changed());
+  p.note(kind::nodes, {added(node("n2", "10.99.0.22", "10.244.2.0/24"))}, false);
+  CHECK(p.take_nodes_changed());
+  p.note(kind::nodes, {deleted(n2)}, false);
+  CHECK(p.take_nodes_changed());
+}
+
 TEST_CASE("network picture: of endpoints meant for zones this node takes those of its own") {
   picture p{n1};
   auto zoned = [](const std::string& zone) {
