@@ -1,7 +1,7 @@
 troupe_module(netd_host
   SOURCES conntrack.cpp link.cpp route.cpp netlink.cpp sysctl.cpp isolate.cpp bridged.cpp
           rule_generation.cpp
-          arp.cpp assigned.cpp command.cpp
+          arp.cpp assigned.cpp command.cpp probe.cpp
   USES config_base
   LINKS PkgConfig::NETLINK)
 troupe_module(netd_surroundings SOURCES surroundings.cpp USES netd_host config_api LINKS PkgConfig::NETLINK)

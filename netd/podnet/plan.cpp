@@ -65,7 +65,8 @@ std::optional<node_network> network_of(const api::object& node) {
                       .lives = ready != nullptr && ready->status != "Unknown" && !runtime.empty()
                                && !runtime.starts_with("simulated:"),
                       .ready = ready != nullptr && ready->status == "True",
-                      .created = node.meta.created.value_or(instant{})};
+                      .created = node.meta.created.value_or(instant{}),
+                      .shows_gateway = views::find(view->conditions, "MachineProblem") != nullptr};
 }
 
 podnet_plan plan_pod_network(const podnet_options& o,

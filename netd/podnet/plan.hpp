@@ -21,6 +21,7 @@ struct node_network {
   bool lives = false;   // it runs real containers, and the masters hear from it
   bool ready = false;
   instant created{};
+  bool shows_gateway = false; // to other segments, also without pods; versions up to 7f46e51 do not
   bool operator==(const node_network&) const = default;
 };
 /// Nothing while the Node has no address or no subnet yet, or one that is not IPv4.
@@ -36,7 +37,7 @@ struct podnet_options {
     device{}; // that leads to the other nodes; empty: the kernel finds it by their addresses
   std::string results = "/var/lib/cni/results"; // what the runtime keeps of each pod's network
   std::string service_cidr{};
-  std::vector<std::string> plugins{"/usr/lib/cni", "/opt/cni/bin"}; // folders of the CNI plugins
+  std::vector<std::string> plugins{"/usr/lib/cni", "/opt/cni/bin", "/usr/libexec/cni"}; // of CNI
 };
 
 /// What this node must have; of all nodes by name.

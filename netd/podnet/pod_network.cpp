@@ -1,5 +1,6 @@
 #include "netd/podnet/pod_network.hpp"
 
+#include "config/api/cluster_addresses.hpp"
 #include "netd/host/bridged.hpp"
 #include "netd/host/command.hpp"
 #include "netd/host/link.hpp"
@@ -57,6 +58,19 @@ void remove_torn_notes(const podnet_options& options) {
       if (file.is_regular_file(none) && file.path().filename() != "lock"
           && content_of(file.path()).find_first_not_of('\0') == std::string::npos)
         std::filesystem::remove(file, none);
+}
+
+void free_unused_addresses(const podnet_options& options) {
+  std::error_code none;
+  if (host::link_exists(options.bridge))
+    return;
+  for (const auto& file : std::filesystem::directory_iterator(options.results, none))
+    if (auto port = read_port(options, content_of(file.path()));
+        port && host::link_exists(port->name))
+      return;
+  for (const auto& file : std::filesystem::directory_iterator(options.ipam_dir + "/troupe", none))
+    if (api::ipv4_range::parse(file.path().filename()))
+      std::filesystem::remove(file, none);
 }
 
 host_gateway::host_gateway(podnet_options options) : options_(std::move(options)) {}

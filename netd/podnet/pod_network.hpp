@@ -27,6 +27,9 @@ public:
 /// sandbox fail, and such a note of an address keeps it taken: removes both. Only while the runtime
 /// is asked for no sandbox.
 void remove_torn_notes(const podnet_options& options);
+/// If no pod is attached, as after a reboot, frees all addresses: the runtime may have forgotten
+/// their sandboxes, and would never release them. At the same time as `remove_torn_notes`.
+void free_unused_addresses(const podnet_options& options);
 
 /// In this process's network namespace: kernel settings, routes, then the CNI configuration, whose
 /// appearance tells the runtime that the network is ready.

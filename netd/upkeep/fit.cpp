@@ -121,10 +121,9 @@ public:
       return;
     const seniority own{out.plan.self->created, o_.node};
     group ours{{machine_.address}, own};
-    std::map<std::uint32_t, group> others; // by their network, were it as large as ours
-    std::vector<std::string> apart;
-    std::vector<std::string> apart_and_ready;
-    const auto bits = std::to_string(range_of(out.segment).bits);
+    groups cut_off;
+    groups suspected; // those, and what further probes may add to them
+    std::vector<std::string> silent;
     for (const auto& [name, n] : out.plan.nodes) {
       const seniority its{n.created, name};
       if (name == o_.node || !n.lives)
@@ -132,26 +131,34 @@ public:
       if (n.address == machine_.address && its < own)
         return unfit("AddressTaken", "the Node " + name + " has the address " + n.address + " too",
                      "set nodeIP to an address that only this machine has, and restart the node");
-      auto reached = neighbours_.contains(n.address) || routed_.contains(n.address);
-      auto& in = reached ? ours : others[range_of(n.address + '/' + bits).base];
-      in.eldest = in.addresses.empty() ? its : std::min(in.eldest, its);
-      in.addresses.insert(n.address);
-      if (!reached)
-        apart.push_back(name + " (" + n.address + ')');
-      if (!reached && n.ready)
-        apart_and_ready.push_back(apart.back());
+      auto is = n.ready ? machine_.probed.of(n.address) : reach::unknown;
+      if (!neighbours_.contains(n.address))
+        out.far.push_back(n);
+      if (neighbours_.contains(n.address) || routed_.contains(n.address))
+        is = reach::answers;
+      if (is == reach::answers)
+        ours.add(n.address, its);
+      if (is == reach::silent)
+        silent.push_back(name + " (" + n.address + ')');
+      if (is == reach::answers || is == reach::unknown || !n.shows_gateway)
+        continue;
+      const auto segment = range_of(n.address + '/' + std::to_string(range_of(out.segment).bits));
+      suspected[segment.base].add(n.address, its);
+      if (is == reach::silent)
+        cut_off[segment.base].add(n.address, its);
     }
-    const auto here = "this node's network " + out.segment + " on " + out.uplink;
-    if (std::ranges::any_of(others, [&](const auto& g) { return g.second.outranks(ours); }))
-      return unfit("PodsUnreachable",
-                   "no route can lead between the pods here and those of " + first_of(apart)
-                     + ", since " + here + " is not theirs",
-                   "connect this machine to their network, and set nodeIP to its address there");
-    if (!apart_and_ready.empty())
-      out.findings.push_back(
-        {severity::degraded, "NodesUnreachable",
-         "the pods of " + first_of(apart_and_ready) + " cannot be reached from " + here,
-         "connect those machines to this network, and set their nodeIP to an address in it"});
+    auto outranked_by = [&](const groups& some) {
+      return std::ranges::any_of(some, [&](const auto& g) { return g.second.outranks(ours); });
+    };
+    out.plan.waits = out.plan.waits || outranked_by(suspected);
+    if (silent.empty())
+      return;
+    const bool lost = outranked_by(cut_off);
+    out.findings.push_back(
+      {lost ? severity::unfit : severity::degraded, lost ? "PodsUnreachable" : "NodesUnreachable",
+       "the pod subnets of " + first_of(silent) + " do not answer this node's; they are outside "
+         + out.segment + " on " + out.uplink,
+       "give the routers a route to each Node's podCIDR, or put all nodes on one network"});
   }
 
   fitted out;
@@ -161,11 +168,16 @@ private:
   struct group {
     std::set<std::string> addresses;
     seniority eldest;
+    void add(const std::string& address, const seniority& its) {
+      eldest = addresses.empty() ? its : std::min(eldest, its);
+      addresses.insert(address);
+    }
     bool outranks(const group& other) const {
       return addresses.size() != other.addresses.size() ? addresses.size() > other.addresses.size()
                                                         : eldest < other.eldest;
     }
   };
+  using groups = std::map<std::uint32_t, group>; // by their network, were it as large as ours
 
   void unfit(const char* reason, std::string found, const char* fix) {
     out.plan.waits = true;

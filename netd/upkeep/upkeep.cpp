@@ -2,10 +2,14 @@
 
 #include "config/base/printable.hpp"
 #include "netd/firewall/firewall.hpp"
+#include "netd/host/link.hpp"
+#include "netd/host/probe.hpp"
 #include "netd/host/sysctl.hpp"
 #include "netd/model/ranges.hpp"
 
 #include <algorithm>
+#include <array>
+#include <cstdio>
 
 namespace troupe::netd {
 
@@ -42,11 +46,13 @@ public:
     std::lock_guard guard{u_->lock_};
     u_->wanted_ = plan;
     CHECK_RETURN(u_->survey());
-    return u_->of_.pods->apply(u_->fitted_->plan);
+    return u_->apply_pods();
   }
   result<void> close() override {
     std::lock_guard guard{u_->lock_};
     u_->wanted_.reset();
+    if (std::exchange(u_->made_bridge_, false))
+      CHECK_RETURN(host::delete_link(u_->of_.options.bridge));
     return u_->of_.pods->close();
   }
 
@@ -72,11 +78,56 @@ std::shared_ptr<pod_network> upkeep::as_pod_network() {
 result<void> upkeep::survey() {
   OR_RETURN(auto routes, host::listed_routes());
   around_ = of_.around();
-  fitted_ = fit(of_.options, wanted_.value_or(podnet_plan{}),
-                {around_.address, std::move(routes), around_.name_servers, around_.masters});
+  fitted_ =
+    fit(of_.options, wanted_.value_or(podnet_plan{}),
+        {around_.address, std::move(routes), around_.name_servers, around_.masters, probed_});
   if (of_.rules)
     of_.rules->spare(fitted_->spared, fitted_->ceded);
   return {};
+}
+
+/// Nodes on other segments probe the bridge's address, which CNI would make only for a first pod.
+result<void> upkeep::apply_pods() {
+  const auto& plan = fitted_->plan;
+  const auto& bridge = of_.options.bridge;
+  auto done = of_.pods->apply(plan);
+  if (plan.yields && std::exchange(made_bridge_, false))
+    CHECK_RETURN(host::delete_link(bridge));
+  if (plan.yields || fitted_->far.empty())
+    return done;
+  const auto& subnet = plan.self->pod_cidr;
+  const auto gateway = address_in(subnet, 1) + subnet.substr(subnet.find('/'));
+  if (!host::link_exists(bridge)) {
+    const auto n = ipv4_range::parse(subnet).value_or(ipv4_range{}).base;
+    std::array<char, 18> mac{}; // without one of its own it would change with its ports
+    (void)std::snprintf(mac.data(), mac.size(), "02:54:%02x:%02x:%02x:%02x", n >> 24, n >> 16 & 255,
+                        n >> 8 & 255, n & 255);
+    made_bridge_ = host::create_bridge(bridge, gateway, mac.data()).has_value(); // or CNI was first
+  }
+  CHECK_RETURN(host::add_address(bridge, gateway));
+  return done;
+}
+
+void upkeep::probe_far_nodes() {
+  std::vector<host::probe> probes; // of each node, then of its gateway
+  {
+    std::lock_guard guard{lock_};
+    std::map<std::string, std::string> gateways;
+    std::vector<std::string> nodes;
+    if (wanted_ && fitted_ && !fitted_->plan.yields)
+      for (const auto& n : fitted_->far)
+        if (n.ready && gateways.emplace(n.address, address_in(n.pod_cidr, 1)).second)
+          nodes.push_back(n.address);
+    for (const auto& node : probed_.next(std::move(nodes))) {
+      probes.push_back({around_.address, node, around_.kubelet_port, true});
+      probes.push_back(
+        {address_in(fitted_->plan.self->pod_cidr, 1), gateways[node], around_.kubelet_port});
+    }
+  }
+  const auto answers = host::answered(probes, 1s).value_or(std::vector<bool>(probes.size()));
+  std::lock_guard guard{lock_};
+  for (std::size_t i = 0; i < probes.size(); i += 2)
+    probed_.note(probes[i].to, answers[i], answers[i + 1]);
 }
 
 result<void> upkeep::verify_rules() {
@@ -87,12 +138,13 @@ result<void> upkeep::verify_rules() {
 }
 
 checkup::findings upkeep::look_at_network() {
+  probe_far_nodes();
   std::lock_guard guard{lock_};
   if (auto seen = survey(); !seen)
     return {{severity::degraded, "NetworkUnknown", seen.error().message, "try `ip route`"}};
   auto out = fitted_->findings;
   if (wanted_) {
-    if (auto done = of_.pods->apply(fitted_->plan); !done) {
+    if (auto done = apply_pods(); !done) {
       auto forwards = host::read_sysctl("net/ipv4/ip_forward");
       out.push_back({forwards && *forwards == "1" ? severity::degraded : severity::unfit,
                      "PodNetworkFailed", done.error().message, "see `troupe preflight node`"});

@@ -20,6 +20,7 @@ struct surroundings {
   std::uint16_t dns_port = 0;                // 0: none
   std::vector<std::uint16_t> ports{};        // TCP, of Troupe on this machine
   std::vector<std::uint16_t> member_ports{}; // likewise on the others
+  std::uint16_t kubelet_port = 0;            // taken to be the same on all nodes
 };
 
 class upkeep : public std::enable_shared_from_this<upkeep> {
@@ -45,17 +46,21 @@ private:
   class rules_driver;
   class pods_driver;
   result<void> survey();
+  result<void> apply_pods();
+  void probe_far_nodes();
   result<void> verify_rules();
   firewall::situation situation();
   checkup::findings look_at_host_ports();
 
-  std::mutex lock_; // of the next six
+  std::mutex lock_; // of the next eight
   parts of_;
   std::optional<podnet_plan> wanted_; // nothing: the Nodes are not known yet
   bool has_rules_ = false;            // the Services are
   std::optional<fitted> fitted_;
   surroundings around_;
   std::set<std::string> repairs_;
+  reaches probed_;
+  bool made_bridge_ = false;
 
   host_ports host_ports_;
   host::rule_generation rules_;

@@ -33,7 +33,8 @@ result<network::drivers> start_network(const settings::node& with, const names::
                                        checkup::checks& checks) {
   const netd::surroundings fixed{.address = with.address,
                                  .dns_port = dns.server ? dns.server->port() : std::uint16_t{0},
-                                 .ports = {with.port}};
+                                 .ports = {with.port},
+                                 .kubelet_port = with.port};
   auto around = [fixed, masters = std::move(masters), names = dns.follower,
                  own = with.net.dns_address] {
     auto now = fixed;

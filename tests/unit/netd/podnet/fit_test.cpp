@@ -17,7 +17,7 @@ struct cluster_at {
   explicit cluster_at(const texts& addresses) {
     for (std::size_t i = 1; i <= addresses.size(); ++i)
       all["n" + std::to_string(i)] = {addresses[i - 1], "10.244." + std::to_string(i) + ".0/24",
-                                      true, false, instant{std::chrono::seconds{i}}};
+                                      true, true, instant{std::chrono::seconds{i}}, true};
   }
 
   fitted of(const std::string& node, const std::vector<host::route>& more = {},
@@ -32,11 +32,17 @@ struct cluster_at {
       machine.routes.push_back({{"0.0.0.0/0", address_in(address + "/24", 1), "eth0"}});
     for (const auto& r : more)
       machine.routes.push_back({r});
+    for (const auto& [name, n] : all)
+      for (int i = 0; i < probes; ++i)
+        machine.probed.note(n.address, nodes_answer, gateways_answer);
     return fit(o, plan_pod_network(o, all), machine);
   }
 
   std::map<std::string, node_network> all;
   texts name_servers;
+  int probes = 3;
+  bool nodes_answer = true;
+  bool gateways_answer = false;
 };
 
 std::string summary(const fitted& f) {
@@ -96,18 +102,62 @@ TEST_CASE("fit: who serves pods when nodes cannot reach each other") {
     return out;
   };
   const std::string apart = "PodsUnreachable!";
-  CHECK(verdicts(cluster_at{{"192.0.2.11", "10.1.0.5"}}) == texts{"", apart});
-  CHECK(verdicts(cluster_at{{"10.1.0.5", "192.0.2.11", "192.0.2.12"}}) == texts{apart, "", ""});
+  const std::string sees = "NodesUnreachable";
+  CHECK(verdicts(cluster_at{{"192.0.2.11", "10.1.0.5"}}) == texts{sees, apart});
+  CHECK(verdicts(cluster_at{{"10.1.0.5", "192.0.2.11", "192.0.2.12"}}) == texts{apart, sees, sees});
   CHECK(verdicts(cluster_at{{"10.1.0.5", "10.2.0.5", "10.3.0.5", "192.0.2.11", "192.0.2.12"}})
-        == texts{apart, apart, apart, "", ""});
+        == texts{apart, apart, apart, sees, sees});
   CHECK(verdicts(cluster_at{{"192.0.2.11", "192.0.2.11"}}) == texts{"", "AddressTaken!"});
 
   cluster_at moved{{"10.1.0.5", "10.1.0.6", "192.0.2.11"}};
   CHECK(summary(moved.of("n3", {{"10.244.0.0/16", "192.0.2.1", "eth0"}})).empty()); // by hand
-  moved.all["n3"].ready = true;
-  CHECK(summary(moved.of("n1")) == "NodesUnreachable");
+  moved.all["n3"].ready = false;
+  CHECK(summary(moved.of("n1")).empty());
   moved.all["n1"].lives = moved.all["n2"].lives = false;
   CHECK(summary(moved.of("n3")).empty());
+}
+
+TEST_CASE("fit: a node on another segment is unfit only by the evidence of probes") {
+  struct row {
+    void (*change)(cluster_at&);
+    std::string findings;
+    bool waits;
+  };
+  const std::vector<row> rows{
+    {[](cluster_at&) {}, "PodsUnreachable!", true},
+    {[](cluster_at& c) { c.gateways_answer = true; }, "", false},
+    {[](cluster_at& c) { c.nodes_answer = false; }, "", false},
+    {[](cluster_at& c) { c.probes = 0; }, "", true},
+    {[](cluster_at& c) { c.probes = 2; }, "", true},
+    {[](cluster_at& c) { c.all["n1"].ready = false; }, "", false},
+    {[](cluster_at& c) { c.all["n1"].shows_gateway = false; }, "NodesUnreachable", false}};
+  for (const auto& r : rows) {
+    CAPTURE(&r - rows.data());
+    cluster_at c{{"192.0.2.11", "10.1.0.5"}};
+    r.change(c);
+    CHECK(summary(c.of("n2")) == r.findings);
+    CHECK(c.of("n2").plan.waits == r.waits);
+  }
+}
+
+TEST_CASE("reach: rounds are bounded, all nodes get a turn, and one answer ends a doubt") {
+  texts nodes;
+  for (int i = 0; i < 100; ++i)
+    nodes.push_back("10.1.0." + std::to_string(i));
+  reaches known;
+  for (int round = 0; round < 8; ++round) {
+    const auto now = known.next(nodes);
+    CHECK(now.size() == reaches::most_probed);
+    for (const auto& one : now)
+      known.note(one, true, one != nodes[5]);
+  }
+  for (const auto& one : nodes)
+    CHECK(known.of(one) == (one == nodes[5] ? reach::silent : reach::answers));
+  known.note(nodes[5], true, true);
+  known.note(nodes[5], true, false);
+  CHECK(known.of(nodes[5]) == reach::doubted);
+  CHECK(known.next({}).empty());
+  CHECK(known.of(nodes[5]) == reach::untried);
 }
 
 TEST_CASE("fit: exactly one network serves pods, and no route takes from a network within theirs") {

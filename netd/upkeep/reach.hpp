@@ -1,0 +1,41 @@
+// What probes have shown of the pods of nodes on other segments, which only routers can lead to.
+// A probe goes from this node's pod gateway to the other's, as packets between pods do. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace troupe::netd {
+
+enum class reach : std::uint8_t {
+  untried,
+  unknown, // the node itself does not answer, or no probe can be sent
+  answers,
+  doubted, // the node answers and its gateway does not
+  silent,  // three times in a row
+};
+
+/// Nodes are known by their addresses.
+class reaches {
+public:
+  static constexpr std::size_t most_probed = 16;
+
+  reach of(const std::string& node) const;
+  /// Which of `nodes` to probe now: doubted ones, then those that have waited longest. Forgets
+  /// the nodes that are not among them.
+  std::vector<std::string> next(std::vector<std::string> nodes);
+  void note(const std::string& node, bool node_answers, bool gateway_answers);
+
+private:
+  struct entry {
+    reach is = reach::untried;
+    int misses = 0;
+    std::uint64_t turn = 0;
+  };
+  std::map<std::string, entry> nodes_;
+  std::uint64_t turns_ = 0;
+};
+
+} // namespace troupe::netd
