@@ -12,7 +12,7 @@ struct options {
   std::string root;     // images, snapshots, metadata: kept
   std::string state;    // what is lost with a reboot; a short path, sockets are below
   std::string cni_conf; // directory of network configuration lists
-  std::vector<std::string> cni_bin = {"/usr/lib/cni", "/opt/cni/bin"}; // the first that exists
+  std::vector<std::string> cni_bin = {"/usr/lib/cni", "/opt/cni/bin", "/usr/libexec/cni"};
   std::string sandbox_image;
   std::string oci_runtime = "runc"; // runc or crun: the default; both can be named by RuntimeClass
   std::string program = "containerd";

@@ -1,6 +1,9 @@
 #include "runtime/containerd/server.hpp"
 
+#include "runtime/containerd/damage.hpp"
 #include "runtime/containerd/strays.hpp"
+#include "runtime/host/cni_folder.hpp"
+#include "runtime/host/files.hpp"
 #include "runtime/host/process.hpp"
 
 #include <algorithm>
@@ -99,6 +102,13 @@ public:
     return done;
   }
 
+  checkup::findings take_findings() override {
+    const std::lock_guard guard{lock_};
+    auto out = std::exchange(repairs_, {});
+    out.insert(out.end(), trouble_.begin(), trouble_.end());
+    return out;
+  }
+
 private:
   std::string config_path() const { return with_.root + "/config.toml"; }
   std::string log_path() const { return with_.root + "/containerd.log"; }
@@ -113,12 +123,12 @@ private:
       if (error)
         return failure{reason::internal, "make " + path + ": " + error.message()};
     }
-    auto bin = std::find_if(with_.cni_bin.begin(), with_.cni_bin.end(),
-                            [&](const auto& path) { return fs::exists(path, error); });
+    const auto text =
+      config_text(with_, runtime::examine_machine(), runtime::cni_folder(with_.cni_bin));
+    if (runtime::text_of(config_path()) == text) // a full disk must not keep the node from starting
+      return {};
     std::ofstream out(config_path());
-    out << config_text(with_, runtime::examine_machine(),
-                       bin == with_.cni_bin.end() ? std::string("/opt/cni/bin") : *bin);
-    if (!out.flush())
+    if (!(out << text).flush())
       return failure{reason::internal, "write " + config_path() + ": no room"};
     return {};
   }
@@ -127,11 +137,13 @@ private:
     auto wait = duration(first_wait);
     while (true) {
       auto began = std::chrono::steady_clock::now();
+      tend_store();
       auto end = run_once();
       if (!end)
         return;
       if (std::chrono::steady_clock::now() - began > steady)
         wait = first_wait;
+      note_end(*end);
       watch_.died(*end, wait);
       if (stopping(wait))
         return;
@@ -139,18 +151,79 @@ private:
     }
   }
 
+  /// The beginning of what the last process has written.
+  std::string output() const {
+    std::string out(1U << 20, '\0');
+    std::ifstream file{log_path(), std::ios::binary};
+    file.seekg(static_cast<std::streamoff>(log_start_)).read(out.data(), std::ssize(out));
+    out.resize(static_cast<std::size_t>(file.gcount()));
+    return out;
+  }
+
+  void report(checkup::findings now) {
+    const std::lock_guard guard{lock_};
+    trouble_ = std::move(now);
+  }
+
+  /// One death may be a kill, or a bug that does not come again.
+  void note_end(const std::string& how) {
+    const auto said = output();
+    const auto complaint = complaint_in(said);
+    blames_ = blames_databases(said) ? blames_ + 1 : 0;
+    failures_ = complaint.empty() && how.find("exit code") == std::string::npos ? 0 : failures_ + 1;
+    if (failures_ >= 2 && !damaged_)
+      report({{checkup::severity::degraded, "RuntimeDown",
+               "containerd fails at each start: " + (complaint.empty() ? how : complaint),
+               "see " + log_path() + " and `troupe preflight node`"}});
+  }
+
+  void tend_store() {
+    auto damage = visible_damage(with_);
+    if (damage.empty() && blames_ >= 2)
+      damage = "containerd crashes on its database in " + with_.root;
+    damaged_ = !damage.empty();
+    if (!damaged_)
+      return;
+    if (!estate_of(with_).bundles.empty())
+      return report({{checkup::severity::degraded, "RuntimeStoreDamaged", damage,
+                      "run `troupe stop --pods` and `troupe start`, or reboot: the node replaces "
+                      "the store when no container runs"}});
+    if (auto done = set_store_aside(with_); !done)
+      return report({{checkup::severity::degraded, "RuntimeStoreDamaged",
+                      damage + "; " + done.error().message, "see `dmesg` for errors of its disk"}});
+    blames_ = failures_ = 0;
+    damaged_ = false;
+    const std::lock_guard guard{lock_};
+    trouble_.clear();
+    repairs_ = {{checkup::severity::repaired, "RuntimeStoreRebuilt", damage,
+                 "containerd has started without images: pods pull theirs again; repeat `troupe "
+                 "image` for others. The old store is in "
+                   + with_.root + "/damaged, which may be deleted"}};
+  }
+
   /// How it ended; nothing when the server is to stop.
   std::optional<std::string> run_once() {
-    std::error_code ignored;
-    if (fs::file_size(log_path(), ignored) > log_limit && !ignored)
-      fs::rename(log_path(), log_path() + ".1", ignored);
+    std::error_code absent;
+    if (fs::file_size(log_path(), absent) > log_limit && !absent)
+      fs::rename(log_path(), log_path() + ".1", absent);
+    const auto size = fs::file_size(log_path(), absent);
+    log_start_ = absent ? 0 : size;
     auto left = estate_of(with_);
     auto child = runtime::process::start({with_.program, "--config", config_path()}, log_path());
     if (!child)
       return child.error().message;
     watch_.started(child->pid());
     pollfd events[] = {{child->pidfd(), POLLIN, 0}, {stop_, POLLIN, 0}};
-    while (poll(events, 2, stray_look_ms) <= 0) {
+    for (bool serves = false; poll(events, 2, stray_look_ms) <= 0;) {
+      if (!serves && answers(socket_)) {
+        // If its CRI plugin cannot load, it runs on without and never tries again.
+        if (!complaint_in(output()).empty())
+          return "containerd runs without CRI";
+        serves = true;
+        blames_ = failures_ = 0;
+        if (!damaged_)
+          report({});
+      }
       settle(with_, std::exchange(left, {}));
       end_strays(with_);
     }
@@ -172,6 +245,14 @@ private:
   observer watch_;
   int stop_;
   std::atomic<std::uint32_t> imports_{0};
+  std::mutex lock_; // of the next two
+  checkup::findings trouble_;
+  checkup::findings repairs_;
+  // The supervisor's own:
+  std::uintmax_t log_start_ = 0; // bytes
+  int failures_ = 0;             // of starts, in a row
+  int blames_ = 0;               // likewise, on its databases
+  bool damaged_ = false;
   std::thread thread_;
 };
 

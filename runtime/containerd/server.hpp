@@ -1,8 +1,10 @@
 // A containerd of the node's own: started, watched, started again when it dies. Containers live in
-// their shims and outlast it; the next one adopts them from its state.
+// their shims and outlast it; the next one adopts them from its state. While no container runs, a
+// damaged store is replaced by an empty one (damage.hpp).
 #pragma once
 
 #include "config/base/clock.hpp"
+#include "config/base/finding.hpp"
 #include "config/base/result.hpp"
 #include "runtime/containerd/config.hpp"
 
@@ -29,6 +31,8 @@ public:
   /// Puts a docker or OCI archive's images among those that pods may use. Blocks, about 100 ms.
   virtual result<void> import_file(const std::string& archive) = 0;
   virtual result<void> import_bytes(std::string_view archive) = 0;
+  /// Why it does not run now, and the repairs since the last call.
+  virtual checkup::findings take_findings() = 0;
 };
 
 /// Writes the configuration, starts the first process and its supervisor's thread.

@@ -16,6 +16,7 @@ namespace inner = ::containerd::services::events::v1;
 
 constexpr duration no_end = 24h * 365;
 constexpr int looks_per_deadline = 10;
+constexpr int deadlines_unwatched = 60; // for the whole of a pull whose progress cannot be seen
 
 /// A reply for a call, and where it arrives.
 template <class T> std::pair<runtime::reply<T>, std::future<result<T>>> awaited() {
@@ -133,8 +134,11 @@ result<std::string> puller::pull_as(const std::string& name, const runtime::cred
     images->async()->PullImage(context, asked, answered, std::move(ended));
   };
   auto [to, answer] = awaited<wire::PullImageResponse>();
+  auto limit = no_end;
+  if (!watch && limits_.pull_progress > 0s && limits_.pull_progress < no_end / deadlines_unwatched)
+    limit = deadlines_unwatched * limits_.pull_progress;
   auto cancel =
-    through_.start<wire::PullImageResponse>("pull image", std::move(request), no_end, begin, to);
+    through_.start<wire::PullImageResponse>("pull image", std::move(request), limit, begin, to);
   const std::stop_callback when_unwanted{unwanted, cancel};
   auto period = std::clamp<duration>(limits_.pull_progress / looks_per_deadline, 100ms, 1min);
   auto stalled = false;

@@ -28,7 +28,7 @@ struct needs {
   std::vector<listener> listeners;
   std::string runtime_socket;           // path; empty: the node starts a containerd of its own
   std::string oci_runtime;              // of that containerd
-  std::vector<std::string> cni_folders; // of that containerd: the first that exists counts
+  std::vector<std::string> cni_folders; // of that containerd: see runtime::cni_folder
 };
 
 enum class file_system : std::uint8_t { local, memory, network, overlay };
@@ -43,6 +43,7 @@ struct disk_facts {
   std::uint64_t free_inodes = 0;
   bool node_pressure = false;   // too little of either is free for the node's evictionHard
   std::optional<duration> sync; // median of a small write with fdatasync; none: not measured
+  bool noexec = false;
 };
 
 struct facts {
@@ -67,6 +68,8 @@ struct facts {
   instant now;                     // by the machine's clock
   bool clock_synchronized = false; // as the kernel was told by a time service
   disk_facts disk;
+  bool lacks_iptables = false;
+  std::optional<long> inotify_instances; // fs.inotify.max_user_instances
 };
 
 } // namespace troupe::preflight

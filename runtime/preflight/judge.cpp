@@ -110,6 +110,18 @@ findings check_selinux(const needs&, const facts& seen) {
   return {ok(seen.selinux.empty() ? "off" : "permissive")};
 }
 
+/// On cgroup v2 each pod's shim takes two. Pods that run as root share the rest with containerd.
+findings check_inotify(const needs&, const facts& seen) {
+  constexpr long enough = 512;
+  if (!seen.inotify_instances)
+    return {ok("not checked: the limit cannot be read")};
+  const auto most = std::to_string(*seen.inotify_instances) + " instances for each user";
+  if (*seen.inotify_instances >= enough)
+    return {ok(most)};
+  return {warn(most + ": with some dozen pods, programs fail with \"too many open files\"",
+               "sysctl fs.inotify.max_user_instances=8192, and keep that in /etc/sysctl.d")};
+}
+
 findings check_cgroups(const needs& wanted, const facts& seen) {
   const auto there = words_of(seen.controllers);
   words missing;
@@ -158,6 +170,8 @@ findings check_nftables(const needs& wanted, const facts& seen) {
 }
 
 findings check_iptables(const needs& wanted, const facts& seen) {
+  if (seen.lacks_iptables)
+    return {warn("not installed: pods with host ports cannot start", "apt-get install iptables")};
   if (!seen.legacy_rules)
     return {warn("the legacy tables could not be read",
                  "as root: apt-get install iptables; iptables-legacy-save")};
@@ -246,6 +260,10 @@ findings check_disk(const needs& wanted, const facts& seen) {
   else if (wanted.store && disk.kind == file_system::network)
     out.push_back(warn(dir + " is on the network: the store stalls when its server does", move));
 
+  if (wanted.containers && disk.noexec)
+    out.push_back(warn(dir + " is mounted noexec: pods cannot run programs from their volumes",
+                       "mount it with exec, or mount another file system there"));
+
   if (disk.sync) {
     const auto takes =
       "a durable write takes " + std::to_string(*disk.sync / 1us) + " microseconds";
@@ -268,6 +286,7 @@ constexpr check_row checks[] = {
   {"swap", &needs::containers, check_swap},
   {"selinux", &needs::containers, check_selinux},
   {"cgroups", &needs::containers, check_cgroups},
+  {"inotify", &needs::containers, check_inotify},
   {"nftables", &needs::pod_network, check_nftables},
   {"iptables", &needs::pod_network, check_iptables},
   {"ip_forward", &needs::pod_network, check_forwarding},

@@ -1,6 +1,7 @@
 #include "runtime/preflight/survey.hpp"
 
 #include "runtime/host/cgroup.hpp"
+#include "runtime/host/cni_folder.hpp"
 #include "runtime/host/files.hpp"
 #include "runtime/host/process.hpp"
 
@@ -36,6 +37,11 @@ bool is_read_only(const char* path) {
   return statvfs(path, &found) == 0 && (found.f_flag & ST_RDONLY) != 0;
 }
 
+std::string search_path() {
+  const char* path = std::getenv("PATH");
+  return path != nullptr ? path : "/bin:/usr/bin";
+}
+
 /// `folders` has colons between them, as PATH has.
 bool is_installed(const std::string& program, const std::string& folders) {
   std::istringstream in{folders};
@@ -57,16 +63,15 @@ std::optional<std::string> output_of(const std::vector<std::string>& command) {
 
 std::vector<std::string> missing_programs(const needs& wanted) {
   std::vector<std::string> out;
-  const char* path = std::getenv("PATH");
   for (const char* name :
        {"containerd", "containerd-shim-runc-v2", "ctr", wanted.oci_runtime.c_str()})
-    if (!is_installed(name, path != nullptr ? path : "/bin:/usr/bin"))
+    if (!is_installed(name, search_path()))
       out.emplace_back(name);
   if (!wanted.pod_network)
     return out;
-  const auto folder = std::ranges::find_if(wanted.cni_folders, is_there);
+  const auto folder = runtime::cni_folder(wanted.cni_folders);
   for (const std::string name : {"bridge", "host-local", "loopback", "portmap"})
-    if (folder == wanted.cni_folders.end() || !is_installed(name, *folder))
+    if (!is_installed(name, folder))
       out.push_back("the CNI plugin " + name);
   return out;
 }
@@ -111,7 +116,8 @@ disk_facts survey_disk(fs::path dir, bool timed) {
           .free_bytes = found.f_bavail * found.f_frsize,
           .inodes = found.f_files,
           .free_inodes = found.f_ffree,
-          .sync = timed ? time_sync(dir) : std::nullopt};
+          .sync = timed ? time_sync(dir) : std::nullopt,
+          .noexec = (found.f_flags & ST_NOEXEC) != 0};
 }
 
 void survey_cgroups(facts& into) {
@@ -135,6 +141,7 @@ void survey_network(facts& into) {
   into.nft_chains = output_of({"nft", "list", "chains"});
   const bool no_legacy = into.root ? text_of(legacy_tables).empty() : !is_there(legacy_tables);
   into.legacy_rules = no_legacy ? std::string{} : output_of({"iptables-legacy-save"});
+  into.lacks_iptables = !is_installed("iptables", search_path());
   into.forwards = text_of(forwarding).starts_with('1');
   into.sysctls_read_only = is_read_only(forwarding);
   into.bridge_filter =
@@ -185,6 +192,8 @@ facts survey(const needs& wanted) {
     out.containerd = output_of({"containerd", "--version"}).value_or("");
   if (wanted.pod_network)
     survey_network(out);
+  if (long most = 0; std::istringstream{text_of("/proc/sys/fs/inotify/max_user_instances")} >> most)
+    out.inotify_instances = most;
   out.listeners = wanted.listeners;
   for (auto& one : out.listeners)
     one.error = try_to_bind(one);

@@ -90,11 +90,14 @@ std::vector<rotated_log> rotate_logs(const std::string& root, const std::vector<
     pods[name.substr(name.rfind('_') + 1)] = pod.path();
   }
   std::vector<rotated_log> out;
-  for (const auto& who : running)
-    if (auto pod = pods.find(who.pod_uid); pod != pods.end())
-      if (auto log = newest_log(pod->second / who.container))
-        if (auto done = rotate(who, *log, limits))
-          out.push_back(std::move(*done));
+  for (const auto& who : running) {
+    auto pod = pods.find(who.pod_uid);
+    auto log = pod == pods.end() ? std::nullopt : newest_log(pod->second / who.container);
+    if (!log) // somebody has deleted it; the runtime knows its name
+      out.push_back({who.container_id, {}, {}});
+    else if (auto done = rotate(who, *log, limits))
+      out.push_back(std::move(*done));
+  }
   return out;
 }
 

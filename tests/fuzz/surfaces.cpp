@@ -5,7 +5,7 @@
 namespace troupe::fuzz {
 
 std::span<const surface> surfaces() {
-  static constexpr std::array<surface, 26> all{{{"json", run_json},
+  static constexpr std::array<surface, 27> all{{{"json", run_json},
                                                 {"yaml", run_yaml},
                                                 {"protobuf", run_protobuf},
                                                 {"patches", run_patches},
@@ -25,6 +25,7 @@ std::span<const surface> surfaces() {
                                                 {"reviews", run_reviews},
                                                 {"tokens", run_tokens},
                                                 {"machine_settings", run_machine_settings},
+                                                {"containerd_output", run_containerd_output},
                                                 {"pleas", run_pleas},
                                                 {"frames", run_frames},
                                                 {"debugger", run_debugger},

@@ -44,6 +44,7 @@ void run_objects(std::string_view bytes);
 void run_dns(std::string_view bytes);
 void run_reviews(std::string_view bytes);
 void run_tokens(std::string_view bytes);
+void run_containerd_output(std::string_view bytes);
 void run_machine_settings(std::string_view bytes);
 void run_pleas(std::string_view bytes);
 void run_frames(std::string_view bytes);

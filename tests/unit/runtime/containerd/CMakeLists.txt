@@ -1,5 +1,5 @@
 # A program of its own main: it makes itself a node (namespaces) before anything else runs.
-add_executable(unit_runtime_containerd main.cpp containerd_test.cpp strays_test.cpp)
+add_executable(unit_runtime_containerd main.cpp containerd_test.cpp strays_test.cpp damage_test.cpp)
 target_include_directories(unit_runtime_containerd PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(unit_runtime_containerd PRIVATE
   runtime_cri runtime_containerd runtime_image)

@@ -95,6 +95,10 @@ const row rows[] = {
   {"fail disk: /d is on an overlay", [](machine& m) { m.seen.disk.kind = file_system::overlay; }},
   {"warn disk: /d is on the network",
    [](machine& m) { m.seen.disk.kind = file_system::network; m.wanted.containers = false; }},
+  {"warn disk: /d is mounted noexec", [](machine& m) { m.seen.disk.noexec = true; }},
+  {"warn inotify: 128 instances", [](machine& m) { m.seen.inotify_instances = 128; }},
+  {"", [](machine& m) { m.seen.inotify_instances = 512; }},
+  {"warn iptables: not installed", [](machine& m) { m.seen.lacks_iptables = true; }},
   {"warn disk: /d is in memory", [](machine& m) { m.seen.disk.kind = file_system::memory; }},
   {"warn disk: a durable write takes 11000", [](machine& m) { m.seen.disk.sync = 11ms; }},
 };
@@ -129,6 +133,6 @@ TEST_CASE("preflight: whatever faults meet, every check speaks and every complai
       spoke.insert(one.check);
       CHECK(one.mend.empty() == (one.is == verdict::ok));
     }
-    CHECK(spoke.size() == (m.wanted.containers ? 13 : 3));
+    CHECK(spoke.size() == (m.wanted.containers ? 14 : 3));
   }
 }

@@ -35,9 +35,15 @@ struct logs {
   }
 };
 
-const std::vector<writer> running = {{"c1", "u1", "a"}, {"c2", "u2", "gone"}};
+const std::vector<writer> running = {{"c1", "u1", "a"}};
 
 } // namespace
+
+TEST_CASE("log files: a running container whose log was deleted is to open a new one") {
+  const logs l;
+  CHECK(rotate_logs(l.root, {{"c1", "u1", "a"}, {"c2", "u2", "gone"}}, {})
+        == std::vector<rotated_log>{{"c1", {}, {}}, {"c2", {}, {}}});
+}
 
 TEST_CASE("log files: only what a running container writes is renamed away") {
   logs l;
