@@ -47,7 +47,7 @@ troupe_module(actors_main_upkeep SOURCES upkeep/peers.cpp upkeep/chores.cpp
 
 troupe_module(actors_main
   SOURCES master/master.cpp master/status.cpp master/kubelet_clients.cpp master/master_secrets.cpp master/observers.cpp master/https_get.cpp master/etcd_store.cpp master/members.cpp
-          node/node_places.cpp node/node_images.cpp node/node_cordon.cpp node/node_network.cpp
+          node/node_places.cpp node/node_proxy.cpp node/node_images.cpp node/node_cordon.cpp node/node_network.cpp
           master/backups.cpp node/node.cpp node/node_masters.cpp process/pages.cpp process/trace_page.cpp process/trace_search.cpp process/trace_reader.cpp process/trace_of_all.cpp process/host_process.cpp process/enter.cpp
           master/master_edge.cpp master/master_pages.cpp master/master_tls.cpp
           master/why_page.cpp process/slow_page.cpp process/link_trouble.cpp process/output.cpp

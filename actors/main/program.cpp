@@ -122,11 +122,24 @@ int run(int argc, char** argv) {
   return exit_code_of(chosen(common));
 }
 
+/// After `su`, and under cron, root's PATH lacks them. runc, nft and iptables are there.
+void add_system_folders() {
+  // NOLINTBEGIN(concurrency-mt-unsafe): there is one thread
+  const char* given = std::getenv("PATH");
+  std::string path = given != nullptr && *given != 0 ? given : "/usr/local/bin:/usr/bin:/bin";
+  for (const std::string folder : {":/usr/local/sbin", ":/usr/sbin", ":/sbin"})
+    if ((':' + path + ':').find(folder + ':') == std::string::npos)
+      path += folder;
+  setenv("PATH", path.c_str(), 1);
+  // NOLINTEND(concurrency-mt-unsafe)
+}
+
 } // namespace
 } // namespace troupe::program
 
 int main(int argc, char** argv) {
   umask(077); // keys, the store, the logs
+  troupe::program::add_system_folders();
   troupe::program::guard_output();
   troupe::runtime::bound_thread_caches();
   // Debian's Abseil would keep a graph of all locks that gRPC takes, as for debugging.

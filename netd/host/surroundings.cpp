@@ -8,7 +8,6 @@
 #include <array>
 #include <cerrno>
 #include <ifaddrs.h>
-#include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <netdb.h>
 
@@ -38,35 +37,20 @@ result<void> add_addresses(surroundings& to) {
   return {};
 }
 
-void add_route(rtnl_route* r, surroundings& to) {
-  auto* hop = rtnl_route_nexthop_n(r, 0);
-  std::array<char, IF_NAMESIZE> name{};
-  if (hop == nullptr || rtnl_route_get_table(r) != RT_TABLE_MAIN
-      || rtnl_route_get_type(r) != RTN_UNICAST || rtnl_route_get_protocol(r) == route_protocol
-      || if_indextoname(static_cast<unsigned>(rtnl_route_nh_get_ifindex(hop)), name.data())
-           == nullptr
-      || is_of_pods(name.data()))
-    return;
-  std::array<char, 64> text{};
-  auto* gateway = rtnl_route_nh_get_gateway(hop);
-  to.routes.push_back({nl_addr2str(rtnl_route_get_dst(r), text.data(), text.size()), name.data(),
-                       gateway != nullptr});
-  if (gateway != nullptr)
-    to.routes.push_back({nl_addr2str(gateway, text.data(), text.size()), name.data()});
-}
-
 } // namespace
 
 result<surroundings> survey_surroundings() {
   surroundings out;
   CHECK_RETURN(add_addresses(out));
-  OR_RETURN(auto socket, open_netlink());
-  nl_cache* raw = nullptr;
-  if (const int rc = rtnl_route_alloc_cache(socket.get(), AF_INET, 0, &raw); rc < 0)
-    return netlink_failure("list routes", rc);
-  const nl_cache_ptr cache{raw};
-  for (auto* item = nl_cache_get_first(raw); item != nullptr; item = nl_cache_get_next(item))
-    add_route(reinterpret_cast<rtnl_route*>(item), out);
+  OR_RETURN(auto routes, listed_routes());
+  for (const auto& r : routes) {
+    if (r.own || r.local || r.device == "cbr0")
+      continue;
+    auto& to = is_of_pods(r.device) ? out.of_other_pods : out.routes;
+    to.push_back({r.destination, r.device, !r.via.empty()});
+    if (!r.via.empty())
+      to.push_back({r.via, r.device});
+  }
   return out;
 }
 

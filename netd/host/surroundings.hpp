@@ -19,11 +19,12 @@ struct surroundings {
     bool by_gateway = false;
   };
   std::vector<address> addresses; // of interfaces that are up, in the kernel's order
-  std::vector<way> routes;        // IPv4, of the main table; one host for each gateway
+  std::vector<way> routes;        // IPv4, of all tables; one host for each gateway
   std::vector<std::string> name_servers;
+  std::vector<way> of_other_pods{}; // routes on the interfaces of other CNI plugins
 };
 
-/// All but the name servers, and without what belongs to a pod network.
+/// All but the name servers. `addresses` and `routes` lack what belongs to a pod network.
 result<surroundings> survey_surroundings();
 
 struct collision {

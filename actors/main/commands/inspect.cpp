@@ -40,7 +40,9 @@ json node_row(const up::process_state& p, const result<json>& told, const json& 
   row["findings"] = json::array();
   for (const auto& one : checkup::findings_in(node, checkup::machine_condition))
     row["findings"].push_back(checkup::as_json(one));
-  if (told) // not the pid: a node knows only that in its own namespace, here somebody else's
+  if (told && p.pid == up::elsewhere) // under `troupe up` it knows only that in its own namespace
+    row["pid"] = told->value("pid", p.pid);
+  if (told)
     for (const char* key : {"rss_bytes", "pss_bytes", "findings"})
       if (told->contains(key))
         row[key] = told->at(key);
@@ -116,7 +118,8 @@ void print(const json& all) {
   auto line = [](const json& row, const std::string& role) {
     std::cout << std::setw(12) << row.value("name", "") << std::setw(10) << role << std::setw(7)
               << (row.value("ready", false) ? "yes" : "no") << std::setw(16)
-              << row.value("address", "") << std::setw(9) << row.value("pid", 0) << std::setw(10)
+              << row.value("address", "") << std::setw(9)
+              << (row.value("pid", 0) < 0 ? "-" : row.at("pid").dump()) << std::setw(10)
               << row.value("restarts", 0) << mebibytes(row) << "\n";
   };
   for (const auto& m : all.at("masters"))

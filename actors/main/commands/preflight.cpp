@@ -8,6 +8,7 @@
 #include "actors/main/join/newcomer.hpp"
 #include "actors/main/program.hpp"
 #include "actors/main/upkeep/machine.hpp"
+#include "config/base/printable.hpp"
 #include "runtime/preflight/judge.hpp"
 #include "runtime/preflight/survey.hpp"
 
@@ -64,13 +65,28 @@ std::optional<preflight::finding> judge_ranges(const settings::networks& net, bo
     "move this machine to another network, or found the cluster with other ranges", "ranges"};
 }
 
+/// What an earlier cluster has left in the pod range would keep this node's pods from it.
+std::optional<preflight::finding> judge_leftovers(const settings::networks& net) {
+  if (const auto here = host::survey_surroundings())
+    for (const auto& way : here->of_other_pods)
+      if (!host::collisions(net.pod_cidr, {.routes = {way}}).empty())
+        return preflight::finding{
+          preflight::verdict::fail,
+          "clusterCIDR " + net.pod_cidr + " collides with " + way.to + " on "
+            + printable_line(way.interface) + ", which belongs to another cluster's pods",
+          "stop that cluster, then reboot or: ip link delete " + printable_line(way.interface),
+          "ranges"};
+  return std::nullopt;
+}
+
 void print_findings_as_json(const std::vector<preflight::finding>& all) {
   nlohmann::json out;
   for (const auto& one : all)
     out["findings"].push_back({{"check", one.check},
                                {"verdict", name_of(one.is)},
                                {"found", one.found},
-                               {"mend", one.mend}});
+                               {"fix", one.mend},
+                               {"mend", one.mend}}); // its earlier name
   std::cout << out.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) << '\n';
 }
 
@@ -105,6 +121,8 @@ preflight_findings(const common_options& common, std::string role, const given_s
   auto out = preflight::judge(wanted, seen);
   if (auto ranges = judge_ranges(net, data_dir_has(common, "config.yaml")))
     out.push_back(std::move(*ranges));
+  if (auto left = wanted.pod_network ? judge_leftovers(net) : std::nullopt)
+    out.push_back(std::move(*left));
   return out;
 }
 
@@ -116,7 +134,7 @@ void print_findings(const std::vector<preflight::finding>& all) {
               << one.check << one.found << '\n';
     if (!one.mend.empty())
       std::cout << std::setw(verdict_width + check_width) << ""
-                << "mend: " << one.mend << '\n';
+                << "fix: " << one.mend << '\n';
   }
 }
 

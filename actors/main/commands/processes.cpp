@@ -10,6 +10,7 @@
 #include "actors/main/join/original.hpp"
 #include "actors/main/master/master.hpp"
 #include "actors/main/node/node.hpp"
+#include "actors/main/node/node_proxy.hpp"
 #include "actors/main/process/enter.hpp"
 #include "actors/main/process/version.hpp"
 #include "actors/main/program.hpp"
@@ -121,7 +122,6 @@ constexpr int start_again_code = -1; // never an exit code
 
 /// `stored`: the settings are those of DATA_DIR/config.yaml.
 result<int> begin(settings::master with, bool stored = true) {
-  warn_of(with);
   address::follower own{with, stored};
   OR_RETURN(auto code, run_master(with, true, &own));
   return code == 0 && own.wants_restart() ? start_again_code : code;
@@ -129,7 +129,7 @@ result<int> begin(settings::master with, bool stored = true) {
 result<int> begin(settings::node with, bool stored = true) {
   // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing else runs yet
   unsetenv(token_variable); // containerd and its children would inherit it
-  warn_of(with);
+  use_saved_proxy(with);
   if (auto swap = check_swap(with); !swap) // its settings say true whether anybody asked or not
     std::cerr << "troupe: " << swap.error().message << std::endl;
   address::follower own{with, stored};

@@ -10,6 +10,7 @@
 #include "actors/main/join/again.hpp"
 #include "actors/main/join/enter.hpp"
 #include "actors/main/join/machine.hpp"
+#include "actors/main/node/node_proxy.hpp"
 #include "actors/main/program.hpp"
 #include "config/base/encoding.hpp"
 #include "config/pki/files.hpp"
@@ -107,6 +108,10 @@ public:
     }
     if (wanted_.node) {
       CHECK_RETURN(enter_node());
+      OR_RETURN(const auto has_proxy, program::save_proxy(node_.is.dir));
+      if (has_proxy)
+        std::cout << "The node pulls images through this shell's HTTP proxy, which is saved in "
+                  << node_.is.dir << "/proxy.env." << std::endl;
       CHECK_RETURN(bring_up(node_.is));
     }
     return tell_next_steps();

@@ -226,6 +226,13 @@ result<void> node::start_https() {
         to.answer(http::failure_response(
           {.reason = reason::too_many_requests, .message = "too much is being imported"}));
     });
+  pages.emplace_back("/healthz", front::page_rights::by_path, front::page_audit::none,
+                     [](const http::request&, const api::user&, const http::responder& to) {
+                       to.answer({.code = 200,
+                                  .fields = {{"Content-Type", "text/plain; charset=utf-8"}},
+                                  .body = share("ok"),
+                                  .source = {}});
+                     });
   pages.push_back(chaos::agent_page(host_.process(), chaos_));
   auto metrics = [this, kept = certificates_, dns = dns_.server] {
     return renewal::metrics_of(kept->get()) + (dns ? dns->metrics() : "")
@@ -317,8 +324,10 @@ result<kernel::tree> node::kubelet_tree() {
 result<kernel::child> node::network_child() {
   auto masters = [this] { return masters_->known(); };
   OR_RETURN(network_, start_network(with_, dns_, masters, checks_));
-  if (with_.runtime != settings::runtime_kind::simulated) // no pod is being started yet
+  if (with_.runtime != settings::runtime_kind::simulated) { // no pod is being started yet
     netd::remove_torn_notes(network::podnet_options_of(with_));
+    netd::free_unused_addresses(network::podnet_options_of(with_));
+  }
   auto report = [recorder = recorder_](const netd::objection& o) {
     std::cerr << "troupe: Service " + o.ns + '/' + o.name + ": " + o.message + '\n';
     kernel::tell(recorder,
@@ -432,6 +441,8 @@ result<int> node::run(address::follower* own) {
   if (!dns_.remark.empty())
     std::cerr << "troupe: " << dns_.remark << std::endl;
   CHECK_RETURN(start_runtime(with_, runtime_));
+  if (runtime_.own)
+    checks_.push_back(runtime_check(with_, runtime_));
   host_.links().offer(portal_of(trace_.handle()));
   host_.links().offer(usage::meter_portal(meter_.handle()));
   checks_.push_back(host_.link_check());

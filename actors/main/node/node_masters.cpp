@@ -45,6 +45,15 @@ bool is_promised(std::uint16_t port, const masters_known& masters, const std::st
          });
 }
 
+bool has_master_here(const masters_known& masters, const std::string& own) {
+  return std::ranges::any_of(masters.all, [&](const auto& m) {
+    auto host = host_of(m.address);
+    return host == own
+           || (join::is_address(host)
+               && join::own_address_towards({host, masters.api_port}) == host);
+  });
+}
+
 std::string process_among(const std::vector<settings::peer>& masters, const std::string& node) {
   return process_of_node(node, std::ranges::count(masters, node, &settings::peer::name) > 0);
 }
@@ -79,8 +88,8 @@ void node_masters::serve() {
   auto at = endpoint_of(with_.balancer);
   if (at && is_promised(at->port, board_->get(), with_.address))
     return;
-  auto ca_pem = *std::exchange(unserved_, std::nullopt);
   if (!at) {
+    unserved_.reset();
     std::cerr << at.error().message << std::endl;
     return;
   }
@@ -88,11 +97,16 @@ void node_masters::serve() {
                                             .listen_port = at->port,
                                             .reuse_port = false,
                                             .backends = backends(board_->get()),
-                                            .ca_pem = ca_pem});
-  if (started)
+                                            .ca_pem = *unserved_});
+  if (started) {
     balancer_ = std::move(*started);
-  else // a master of the same machine may have the port: it serves as well
-    std::cerr << "no balancer here: " << started.error().message << std::endl;
+    unserved_.reset();
+  } else if (at->port == board_->get().api_port && has_master_here(board_->get(), with_.address)) {
+    unserved_.reset(); // that master has the port, and serves as well
+  } else if (!std::exchange(told_of_port_, true)) {
+    std::cerr << "troupe: balancerAddress " << with_.balancer << ": " << started.error().message
+              << "; free the port, or set another; the node keeps trying" << std::endl;
+  }
 }
 
 void node_masters::take_found() {

@@ -23,7 +23,7 @@ std::string last_process_name(const settings::node& with);
 class node_masters {
 public:
   /// Dials the masters of the settings and those that were known last time; starts the balancer if
-  /// the settings want one (a port that is taken is told on standard error, and the node goes on).
+  /// the settings want one (a port that is taken is told on standard error, and is tried again).
   /// A master of this machine that has the same port goes first: until it listens, there is none.
   static result<std::unique_ptr<node_masters>>
   start(const settings::node& with, const std::string& ca_pem, kernel::links& links);
@@ -52,6 +52,7 @@ private:
   masters_board_ptr board_;
   board<std::vector<settings::peer>> found_;
   std::optional<std::string> unserved_; // the CA, as PEM, while the balancer is still to start
+  bool told_of_port_ = false;
   std::unique_ptr<balancer::balancer> balancer_;
 };
 

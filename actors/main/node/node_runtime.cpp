@@ -18,13 +18,15 @@ constexpr auto answer_deadline = 10s;
 constexpr auto first_pause = 100ms; // after an import; each further one is twice as long
 constexpr auto longest_pause = 10s;
 
-bool has_pause_image(runtime::driver& driver) {
-  auto promise = std::make_shared<std::promise<bool>>();
+/// Nothing: the runtime does not say.
+std::optional<bool> has_pause_image(runtime::driver& driver) {
+  auto promise = std::make_shared<std::promise<std::optional<bool>>>();
   auto found = promise->get_future();
   driver.image_status(image::pause_name, [promise](const result<runtime::image>& r) {
-    promise->set_value(r.has_value());
+    promise->set_value(r || r.error().reason == reason::not_found ? std::optional{r.has_value()}
+                                                                  : std::nullopt);
   });
-  return found.wait_for(answer_deadline) == std::future_status::ready && found.get();
+  return found.wait_for(answer_deadline) == std::future_status::ready ? found.get() : std::nullopt;
 }
 
 /// Until the runtime says that it has it: without it no pod starts where there is no registry.
@@ -40,12 +42,37 @@ void bring_pause_image(const std::stop_token& stop, containerd::server& to,
     if (!done)
       std::cerr << "import the pause image: " << done.error().message << std::endl;
     never.wait_for(held, stop, pause, [] { return false; });
-    if (stop.stop_requested() || has_pause_image(driver))
+    if (stop.stop_requested() || has_pause_image(driver).value_or(false))
       return;
   }
 }
 
+void bring_images(const settings::node& with, container_runtime& to) {
+  to.prepared = false;
+  to.preparing = std::jthread{[&to, with](const std::stop_token& stop) {
+    bring_pause_image(stop, *to.own, *to.driver);
+    import_directory(with, stop);
+    to.prepared = true;
+  }};
+}
+
 } // namespace
+
+checkup::check runtime_check(const settings::node& with, container_runtime& on) {
+  auto look = [with, &on] {
+    auto out = on.own->take_findings();
+    if (on.prepared && with.sandbox_image == image::pause_name
+        && !has_pause_image(*on.driver).value_or(true)) {
+      bring_images(with, on);
+      out.push_back({checkup::severity::repaired, "SandboxImageRestored",
+                     "the pause image was removed from containerd, so no pod could start",
+                     "it is imported again, and so are the archives in " + with.data_dir
+                       + "/images"});
+    }
+    return out;
+  };
+  return {"runtime", look};
+}
 
 result<void> start_runtime(const settings::node& with, container_runtime& to) {
   if (with.runtime == settings::runtime_kind::simulated)
@@ -70,10 +97,7 @@ result<void> start_runtime(const settings::node& with, container_runtime& to) {
      .deadlines = {.request = with.runtime_timeout, .pull_progress = with.image_progress},
      .oom_kills_container = unified && !with.single_process_oom_kill});
   if (to.own) {
-    to.preparing = std::jthread{[&to, with](const std::stop_token& stop) {
-      bring_pause_image(stop, *to.own, *to.driver);
-      import_directory(with, stop);
-    }};
+    bring_images(with, to);
   } else {
     OR_RETURN(to.is, cri::identify(socket, runtime_start));
     if (!with.cgroup_driver.empty())

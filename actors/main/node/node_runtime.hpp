@@ -6,6 +6,7 @@
 #include "runtime/containerd/server.hpp"
 #include "runtime/cri/identity.hpp"
 
+#include <atomic>
 #include <thread>
 
 namespace troupe::program {
@@ -16,11 +17,14 @@ struct container_runtime {
   std::unique_ptr<containerd::server> own; // null: not ours
   std::shared_ptr<runtime::driver> driver; // null: simulated
   cri::identity is{.name = "containerd"};
+  std::atomic<bool> prepared{false};
   std::jthread preparing; // imports images meanwhile; ends before the others
 };
 
 /// Waits half a minute for somebody else's.
 result<void> start_runtime(const settings::node& with, container_runtime& to);
+/// Of an own containerd: says why it does not run, and imports the images again that it has lost.
+checkup::check runtime_check(const settings::node& with, container_runtime& on);
 /// `address`: of the n-th sandbox of a driver; unset: 10.88.x.y.
 engine::driver_source simulated_driver(const settings::node& with,
                                        std::function<std::string(std::uint32_t)> address = {});
