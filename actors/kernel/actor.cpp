@@ -4,6 +4,7 @@
 #include "actors/kernel/home.hpp"
 #include "actors/kernel/inspect.hpp"
 #include "actors/kernel/process_registry.hpp"
+#include "actors/kernel/urgency.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/exit_reason.hpp>
@@ -112,6 +113,7 @@ actor_core::actor_core(caf::scheduled_actor& self, const kernel::place& at,
                        std::vector<detail::object_probe> probes)
     : self_(&self), place_(at), inside_(std::make_unique<inside>()) {
   inside_->probes = std::move(probes);
+  inside_->turn.emplace(process().system());
   inside_->unchecked = at.mailbox;
   inside_->ring = &process().tracer().inside();
   inside_->path = inside_->ring->enter(path());
@@ -136,7 +138,9 @@ void actor_core::ended(const caf::error&) {
 }
 
 caf::execution_unit* actor_core::scheduled_by(caf::execution_unit* unit) const {
-  return place_.home ? place_.home->door() : unit;
+  if (place_.home)
+    return place_.home->door();
+  return inside_->turn->counts() ? &*inside_->turn : unit;
 }
 
 std::optional<term_id> actor_core::fence() const {
@@ -156,7 +160,8 @@ caf::strong_actor_ptr actor_core::address() const {
 // -- sending -------------------------------------------------------------------------------------
 
 caf::message_id actor_core::new_ask() {
-  return self_->new_request_id(caf::message_priority::normal);
+  return self_->new_request_id(detail::sends_urgently() ? caf::message_priority::high
+                                                        : caf::message_priority::normal);
 }
 
 void actor_core::deliver(caf::abstract_actor& dest, caf::mailbox_element_ptr message) {
@@ -179,6 +184,8 @@ void actor_core::deliver_later(duration delay, caf::mailbox_element_ptr message)
     std::lock_guard lock{inside_->lock};
     inside_->timers[message.get()] = cause; // until it is enqueued: admit()
   }
+  if (detail::sends_urgently())
+    message->mid = message->mid.with_high_priority();
   if (place_.home)
     return place_.home->after(delay, address(), std::move(message));
   auto& clock = self_->clock();
@@ -207,11 +214,16 @@ bool actor_core::admit(caf::mailbox_element_ptr& message) {
   if (!process().alive() && !is_exit(*message))
     return false;
   auto waiting = in.waiting.load(std::memory_order_relaxed);
+  const auto urgent = message->mid.is_urgent_message();
   if (waiting >= in.unchecked.load(std::memory_order_relaxed)) [[unlikely]] {
-    if (auto tapped = in.divert(message, process()); tapped != tapping::none)
+    if (auto tapped = in.divert(message, process()); tapped != tapping::none) {
+      if (urgent && tapped == tapping::passed)
+        in.turn->hurry();
       return tapped == tapping::passed;
-    auto ask = message->mid.is_request() && waiting >= place_.mailbox;
-    if (ask || (waiting >= place_.mailbox * tells_per_ask && is_tell(*message))) {
+    }
+    auto ask = message->mid.is_request();
+    auto limit = place_.mailbox * ((ask && !urgent ? 1 : tells_per_ask) + (urgent ? 1 : 0));
+    if (waiting >= limit && (ask || is_tell(*message))) {
       refuse(*message, {.reason = reason::too_many_requests,
                         .message = "the mailbox of " + path() + " is full",
                         .retry_after_seconds = 1});
@@ -219,6 +231,8 @@ bool actor_core::admit(caf::mailbox_element_ptr& message) {
     }
   }
   in.waiting.fetch_add(1, std::memory_order_relaxed);
+  if (urgent)
+    in.turn->hurry();
   if (!tracer.recording())
     return true;
   auto& thread = trace::this_thread();
@@ -259,7 +273,10 @@ caf::invoke_message_result actor_core::handle(caf::mailbox_element& message,
                                               consume_function consume) {
   auto& in = *inside_;
   auto may_act = process().alive() && (!place_.fence || place_.fence->standing());
+  const auto urgent = message.mid.is_urgent_message();
   if (!may_act && !is_exit(message)) {
+    if (urgent)
+      in.turn->calm();
     in.waiting.fetch_sub(1, std::memory_order_relaxed);
     note forgotten;
     std::lock_guard lock{in.lock};
@@ -271,6 +288,8 @@ caf::invoke_message_result actor_core::handle(caf::mailbox_element& message,
   auto result = traced(message, consume);
   in.counted.add_since(before);
   if (result != caf::invoke_message_result::skipped) {
+    if (urgent)
+      in.turn->calm();
     in.waiting.fetch_sub(1, std::memory_order_relaxed);
     in.handled.store(in.handled.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
   }

@@ -3,6 +3,7 @@
 
 #include "actors/kernel/actor.hpp"
 #include "actors/kernel/debug/tap.hpp"
+#include "actors/kernel/dispatch.hpp"
 #include "actors/kernel/trace/trace_ring.hpp"
 #include "config/base/effort.hpp"
 
@@ -45,6 +46,10 @@ public:
   void push(const note& n);
   /// Removes the note of a message; false if there is none.
   bool take(const caf::mailbox_element* message, note& out);
+  /// When the oldest was sent; 0: there is none.
+  std::int64_t oldest() const {
+    return first_.message ? first_.enqueued : count_ > 0 ? ring_[head_].enqueued : 0;
+  }
   void clear() {
     first_ = {};
     count_ = 0;
@@ -124,6 +129,7 @@ struct alignas(64) actor_core::inside {
   note_queue notes;
   work_times work;
   work_counts counted;
+  std::optional<turn_ticket> turn; // always set
   std::unordered_map<const caf::mailbox_element*, cause_id> timers; // under way, with their causes
   std::shared_ptr<diversion> tapped;                                // null: no tap
 

@@ -1,5 +1,7 @@
 #include "actors/kernel/home.hpp"
 
+#include "actors/kernel/dispatch.hpp"
+
 #include <caf/abstract_actor.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/resumable.hpp>
@@ -10,8 +12,7 @@
 namespace troupe::kernel {
 namespace {
 
-constexpr int most_turns = 16;             // between two looks at the sockets
-constexpr std::size_t most_messages = 100; // of one actor in one turn
+constexpr int most_turns = 16; // between two looks at the sockets, within `longest_turn`
 
 } // namespace
 
@@ -64,7 +65,8 @@ void home::after(duration delay, caf::strong_actor_ptr to, caf::mailbox_element_
   std::lock_guard lock{mutex_};
   if (!wake_)
     return system_.clock().schedule_message(due, std::move(to), std::move(message));
-  if (later_.emplace(due, later{std::move(to), std::move(message)}) == later_.begin())
+  const auto added = later_.emplace(due, later{std::move(to), std::move(message)});
+  if (added == later_.begin()) // not in one expression: begin() may be evaluated first
     wake_(delay);
 }
 
@@ -87,11 +89,12 @@ void home::ring() {
 
 void home::run() {
   ring();
-  for (int turn = 0; turn < most_turns; ++turn) {
+  const auto until = system_.clock().now() + longest_turn;
+  for (int turn = 0; turn < most_turns && (turn == 0 || system_.clock().now() < until); ++turn) {
     if (!begin_turn())
       return;
     for (auto* job : turn_)
-      if (job->resume(unit_.get(), most_messages) == caf::resumable::resume_later)
+      if (take_turn(*job, *unit_) == caf::resumable::resume_later)
         take(job);
       else
         caf::intrusive_ptr_release(job);

@@ -4,7 +4,6 @@
 #include "actors/kernel/process_registry.hpp"
 
 #include <caf/actor_system.hpp>
-#include <caf/actor_system_config.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/system_messages.hpp>
 
@@ -149,12 +148,6 @@ void process::crash() {
   }
   for (const auto& address : all)
     end(address);
-}
-
-void configure(caf::actor_system_config& config, std::size_t workers) {
-  config.set("scheduler.policy", caf::atom("sharing"));
-  config.set("scheduler.max-threads", workers);
-  config.set("scheduler.max-throughput", std::size_t{50});
 }
 
 } // namespace troupe::kernel

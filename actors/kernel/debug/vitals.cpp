@@ -4,11 +4,21 @@
 #include "actors/kernel/process_registry.hpp"
 
 namespace troupe::kernel {
+namespace {
+
+std::int64_t oldest_of(const actor_core& core) {
+  auto& inside = process::registry::inside_of(core);
+  std::lock_guard lock{inside.lock};
+  return inside.notes.oldest();
+}
+
+} // namespace
 
 std::vector<vitals> vitals_of(const process& of) {
   constexpr auto relaxed = std::memory_order_relaxed;
   auto& registry = of.inside();
   auto now = of.now().time_since_epoch();
+  const duration stamped = registry.real_time ? duration{trace::fast_now()} : now;
   std::vector<vitals> out;
   std::lock_guard lock{registry.mutex};
   for (const auto& [path, entry] : registry.actors) {
@@ -31,6 +41,8 @@ std::vector<vitals> vitals_of(const process& of) {
       one.at_hand = type ? trace::name_of({.rtti = type}) : "a signal";
       one.at_hand_for = std::max(now - duration{since}, duration{});
     }
+    if (auto sent = oldest_of(*entry.core); sent != 0)
+      one.behind = std::max(stamped - duration{sent}, duration{});
     out.push_back(std::move(one));
   }
   return out;

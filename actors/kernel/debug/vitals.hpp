@@ -26,6 +26,7 @@ struct vitals {
   duration waited{};          // by those, in the mailbox
   std::string at_hand;        // type of the message that it handles now; empty: none
   duration at_hand_for{};
+  duration behind{};      // how long the oldest message in its mailbox has waited
   effort::counts spent{}; // on all messages; counted also while the trace is off
 };
 /// By path.

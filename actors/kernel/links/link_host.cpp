@@ -269,7 +269,7 @@ struct keeper_state {
   std::optional<time_point> armed; // when the next link_beat::why::dial comes
 };
 
-/// Beats, and looks after the dials in between.
+/// Beats, and looks after the dials in between. On the links' thread: no busy actor delays a ping.
 link_keeper::behavior_type keep_links(self_ptr<link_keeper, keeper_state> self,
                                       const std::weak_ptr<link_host>& of) {
   if (auto first = of.lock())
@@ -299,9 +299,9 @@ result<void> link_host::start(const std::optional<endpoint>& at) {
   std::weak_ptr<link_host> self = shared_from_this();
   root_ = spawn_supervisor({.process = process_, .path = "links"},
                            {.children = {{"keeper", restart::always,
-                                          [self](const place& where) {
+                                          [self, home = home_](const place& where) {
                                             return spawn<link_keeper, keeper_state>(
-                                              where, keep_links, self);
+                                              where.with_home(home), keep_links, self);
                                           },
                                           keeper_.slot()}}});
   wake_keeper();

@@ -134,7 +134,9 @@ std::optional<failure> link_peer::ask(std::string_view portal,
   std::lock_guard lock{mutex_};
   if (link_ == link_id{})
     return failure{.reason = reason::unavailable, .message = "there is no link to " + who_.name};
-  if (asks_.size() >= settings_.open_asks || !send_now(type->lane, std::move(bytes)))
+  const auto urgent = asker.response.is_urgent_message();
+  const auto room = settings_.open_asks - (urgent ? 0 : settings_.open_asks / 8);
+  if (asks_.size() >= room || !send_now(urgent ? lane::control : type->lane, std::move(bytes)))
     return failure{.reason = reason::too_many_requests,
                    .message = "the link to " + who_.name + " is full",
                    .retry_after_seconds = 1};
@@ -185,9 +187,11 @@ void link_peer::writable(lane) {
 
 bool link_peer::beat(time_point tick) {
   std::lock_guard lock{mutex_};
-  now_ = tick;
+  const auto late = tick - std::exchange(now_, tick) - 2 * settings_.heartbeat;
   if (link_ == link_id{})
     return false;
+  if (late > 0s) // this process stood still: what the peer said meanwhile may be unread
+    last_heard_ = std::min(last_heard_ + late, tick);
   if (tick - last_sent_ >= settings_.heartbeat)
     send_now(lane::control, encode_head({.what = frame::kind::ping}));
   for (auto& [portal, in] : intakes_)

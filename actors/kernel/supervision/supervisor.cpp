@@ -8,6 +8,8 @@
 
 #include <algorithm>
 #include <deque>
+#include <map>
+#include <unordered_map>
 
 namespace troupe::kernel {
 namespace {
@@ -16,6 +18,7 @@ using supervision::event;
 using supervision::order;
 
 struct running {
+  std::uint64_t serial = 0; // ascending in the order of the children
   kernel::child spec;
   caf::strong_actor_ptr address; // null: none lives
   std::uint32_t incarnation = 0;
@@ -45,6 +48,9 @@ struct supervisor_state {
   process_ptr root; // set: nobody but the process hears of its end
   supervision::book book;
   std::vector<running> children; // as in the book
+  std::map<std::string, std::uint64_t, std::less<>> by_name; // their serials
+  std::unordered_map<caf::actor_id, std::uint64_t> by_actor; // of those that live
+  std::uint64_t serials = 0;
   std::vector<promise<done>> stops;
   bool performing = false;
   std::deque<event> next; // what came up while orders were performed
@@ -57,10 +63,15 @@ void note(supervisor_pointer self, const event& e);
 /// Not the process's clock: that may be set, and then a restart would wait for hours.
 instant steady(supervisor_pointer self) { return instant{self->monotonic()}; }
 
-supervision::child entry_of(const child& c) { return {.name = c.name, .restart = c.restart}; }
+void append(supervisor_state& state, const child& c) {
+  state.by_name.emplace(c.name, ++state.serials);
+  state.children.push_back({.serial = state.serials, .spec = c});
+  state.book.children.push_back({.name = c.name, .restart = c.restart});
+}
 
 void watch(supervisor_pointer self, running& child, const caf::strong_actor_ptr& address) {
   child.address = address;
+  self->state.by_actor[address->id()] = child.serial;
   self->monitor(address);
   if (child.spec.slot)
     child.spec.slot.bind(address);
@@ -135,6 +146,7 @@ void perform(supervisor_pointer self, const order& o) {
     if (children[o.child].spec.slot)
       children[o.child].spec.slot.close(
         {.reason = reason::unavailable, .message = "the actor was removed"});
+    self->state.by_name.erase(children[o.child].spec.name);
     children.erase(children.begin() + static_cast<std::ptrdiff_t>(o.child));
     break;
   case order::kind::give_up: leave(self, o.why); break;
@@ -156,35 +168,38 @@ void note(supervisor_pointer self, const event& e) {
   state.performing = false;
 }
 
+std::optional<std::size_t> index_of(const supervisor_state& state, std::uint64_t serial) {
+  auto at = std::ranges::lower_bound(state.children, serial, {}, &running::serial);
+  if (at == state.children.end() || at->serial != serial)
+    return std::nullopt;
+  return static_cast<std::size_t>(at - state.children.begin());
+}
+
 std::optional<std::size_t> find(supervisor_pointer self, std::string_view name) {
-  auto& children = self->state.children;
-  for (std::size_t i = 0; i < children.size(); ++i)
-    if (children[i].spec.name == name)
-      return i;
-  return std::nullopt;
+  auto found = self->state.by_name.find(name);
+  return found == self->state.by_name.end() ? std::nullopt : index_of(self->state, found->second);
 }
 
 void on_child_down(supervisor_pointer self, const caf::down_msg& down) {
   auto& state = self->state;
   auto& children = state.children;
-  auto dead = std::find_if(children.begin(), children.end(), [&](const running& c) {
-    return c.address && c.address->address() == down.source;
-  });
-  if (dead == children.end())
+  auto known = state.by_actor.extract(down.source.id());
+  auto index = known ? index_of(state, known.mapped()) : std::nullopt;
+  if (!index)
     return;
+  auto* dead = &children[*index];
   dead->address = nullptr;
   if (dead->spec.slot)
     dead->spec.slot.unbind();
   auto normal = !down.reason || down.reason == caf::exit_reason::normal
                 || down.reason == caf::exit_reason::user_shutdown;
   dead->last_death = normal ? "it ended" : to_failure(down.reason).message;
-  note(self, {.what = event::kind::died,
-              .child = static_cast<std::size_t>(dead - children.begin()),
-              .failed = !normal,
-              .why = dead->last_death});
-  for (std::size_t i = 0; i < children.size(); ++i)
-    if (state.book.children[i].phase == supervision::phase::ended && children[i].spec.slot)
-      children[i].spec.slot.park(); // nobody comes any more
+  note(self,
+       {.what = event::kind::died, .child = *index, .failed = !normal, .why = dead->last_death});
+  index = index_of(state, known.mapped()); // it may be forgotten
+  if (index && state.book.children[*index].phase == supervision::phase::ended
+      && children[*index].spec.slot)
+    children[*index].spec.slot.park(); // nobody comes any more
 }
 
 void on_timer(supervisor_pointer self, const supervision_timer& m) {
@@ -200,8 +215,7 @@ void on_timer(supervisor_pointer self, const supervision_timer& m) {
 void add(supervisor_pointer self, const child& c) {
   if (find(self, c.name))
     return;
-  self->state.children.push_back({.spec = c});
-  self->state.book.children.push_back(entry_of(c));
+  append(self->state, c);
   note(self, {.what = event::kind::added});
 }
 
@@ -217,10 +231,8 @@ supervisor_actor::behavior_type supervise(supervisor_pointer self, const tree& t
   state.book.strategy = t.strategy;
   state.book.tolerance = t.tolerance;
   state.book.backoff = t.backoff;
-  for (const auto& c : t.children) {
-    state.children.push_back({.spec = c});
-    state.book.children.push_back(entry_of(c));
-  }
+  for (const auto& c : t.children)
+    append(state, c);
   self->set_down_handler([self](caf::down_msg& down) { on_child_down(self, down); });
   self->set_exit_handler([self](caf::exit_msg&) { note(self, {.what = event::kind::stop}); });
   note(self, {.what = event::kind::started});

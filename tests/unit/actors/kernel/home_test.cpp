@@ -10,6 +10,7 @@
 #include <atomic>
 #include <future>
 #include <thread>
+#include <utility>
 
 using namespace troupe;
 using namespace troupe::kernel;
@@ -72,6 +73,11 @@ struct stage {
 
   place away(const char* path) { return {.process = own, .path = path}; }
   place at_home(const char* path) { return away(path).with_home(here); }
+  /// Until it does not ask to be called again: on a busy machine its time may be over early.
+  void settle() {
+    for (int before = -1; std::exchange(before, woken.load()) != woken;)
+      here->run();
+  }
   /// Where `who` handled it, this thread being the home's.
   template <class M> std::thread::id where(const walker_actor& who) {
     auto to = std::make_shared<std::promise<std::thread::id>>();
@@ -121,7 +127,7 @@ TEST_CASE("home: what comes together wakes the thread once") {
   stage s;
   auto one = spawn_walker(s.at_home("one"));
   auto other = spawn_walker(s.at_home("other"));
-  s.here->run(); // they have begun
+  s.settle(); // they have begun
   s.woken = 0;
   std::vector<std::future<std::thread::id>> handled;
   for (int i = 0; i < 10; ++i)
@@ -131,11 +137,12 @@ TEST_CASE("home: what comes together wakes the thread once") {
       tell(who, tell_thread{to});
     }
   CHECK(s.woken == 1);
-  s.here->run();
+  s.settle();
   for (auto& h : handled)
     CHECK(h.wait_for(std::chrono::seconds{0}) == std::future_status::ready);
-  CHECK(s.where<tell_thread>(one) == this_thread());
-  CHECK(s.woken == 2);
+  s.woken = 0;
+  tell(one, tell_thread{std::make_shared<std::promise<std::thread::id>>()});
+  CHECK(s.woken == 1);
 }
 
 TEST_CASE("home: an actor that never stops leaves the thread its turn") {
@@ -183,6 +190,16 @@ TEST_CASE("home: what is told later comes then, earlier things first") {
   REQUIRE(soon_handled.wait_for(std::chrono::seconds{0}) == std::future_status::ready);
   CHECK(soon_handled.get() == this_thread());
   CHECK(late_handled.get() == this_thread());
+}
+
+TEST_CASE("home: a timer that is the earliest has the thread woken for it") {
+  stage s;
+  std::vector<duration> wakes;
+  home quiet{s.system, [&](duration delay) { wakes.push_back(delay); }};
+  auto to = caf::actor_cast<caf::strong_actor_ptr>(spawn_walker(s.away("far")));
+  for (duration delay : {2h, 3h, 1h})
+    quiet.after(delay, to, make_element(nullptr, {}, tell_thread{}));
+  CHECK(wakes == std::vector<duration>{2h, 1h});
 }
 
 TEST_CASE("home: what was to be told later is told by the scheduler's clock once it is closed") {

@@ -4,6 +4,7 @@
 #include "actors/kernel/links/links.hpp"
 #include "actors/kernel/simulation/simulated_network.hpp"
 #include "actors/kernel/supervision/stable.hpp"
+#include "actors/kernel/urgency.hpp"
 
 #include <doctest/doctest.h>
 
@@ -211,6 +212,44 @@ TEST_CASE("links: a silent peer is lost within the time, and found again after t
   tell(c.far, say{"again"});
   c.world.advance(10ms);
   CHECK(c.log->back() == "again");
+}
+
+TEST_CASE("links: a process that stood still does not take that time for its peer's silence") {
+  cluster c;
+  c.world.advance(1s);
+  c.network.cut("n0", "m0");
+  c.network.cut("m0", "n0");
+  c.world.pause(c.nodes[0]->process);
+  c.world.pause(c.nodes[2]->process);
+  c.world.advance(10s);
+  c.world.resume(c.nodes[0]->process);
+  c.world.advance(100ms);
+  CHECK(c.up(0, "n0"));
+  CHECK(c.world.run_until([&] { return !c.up(0, "n0"); }, 1400ms));
+}
+
+TEST_CASE("links: a link that is full of asks has room for an urgent one") {
+  cluster c;
+  c.world.advance(1s);
+  tell(c.far, say{"there"});
+  c.world.advance(10ms);
+  int refused = 0;
+  bool answered = false;
+  spawn<echo_actor, echo_state>(
+    {.process = c.nodes[2]->process, .path = "asker"}, [&](self_ptr<echo_actor, echo_state> self) {
+      for (std::size_t i = 0; i < link_settings{}.open_asks; ++i)
+        self->ask(c.far, recall{0}, 1h).then([&](const result<recalled>& r) {
+          refused += !r && r.error().message == "the link to m0 is full" ? 1 : 0;
+        });
+      const auto sent = c.status(2, "m0").open_asks;
+      const urgently first;
+      self->ask(c.far, recall{0}, 1h).then([&](const result<recalled>&) { answered = true; });
+      CHECK(c.status(2, "m0").open_asks == sent + 1);
+      return echo_actor::behavior_type{
+        [](const say&) {}, [](const recall&) -> reply<recalled> { return recalled{}; },
+        [](const secret&) {}};
+    });
+  CHECK(c.world.run_until([&] { return answered && refused > 0; }, 10s));
 }
 
 TEST_CASE("links: nothing is lost without need: an idle hour is one link") {
