@@ -81,11 +81,18 @@ void apply(host_ptr self, std::vector<raft::entry> entries) {
     return;
   }
   s.applied = entries.back().index;
-  for (const auto& e : entries)
-    s.upkeep.untrimmed += e.kind == raft::entry_kind::command ? e.bytes().size() : 0;
+  std::uint64_t bytes = 0;
+  for (const auto& e : committed)
+    bytes += e.command.size();
+  s.upkeep.untrimmed += bytes;
   s.current = s.with.store.state->current();
   answer_all(self, entries, *done);
-  step(self, raft::applied{s.applied});
+  if (bytes < apply_slice / 8) {
+    step(self, raft::applied{s.applied});
+  } else { // the core would hand out the next slice at once
+    s.slice_applied = s.applied;
+    schedule_flush(self);
+  }
   serve_views(self);
   tell_scope(self);
   settle_members(self);

@@ -47,6 +47,7 @@ struct replica_host {
   // applying
   log_index applied{};
   std::vector<raft::entry> unapplied; // the engine refused them
+  std::optional<log_index> slice_applied; // the core hears of it with the next flush
   bool installing = false;            // a snapshot
   store::view_ptr current;
   std::set<std::string, std::less<>> followed; // prefixes of which the hub wants to hear at once
@@ -70,6 +71,7 @@ void note_members(host_ptr self); // they are others than before
 void schedule_flush(host_ptr self);
 
 /// (apply.cpp)
+inline constexpr std::uint64_t apply_slice = 256U << 10U; // bytes; then other messages have a turn
 void apply(host_ptr self, std::vector<raft::entry> entries);
 void tell_scope(host_ptr self);
 void tell_hub(host_ptr self); // what it was not told yet

@@ -58,6 +58,7 @@ struct stream_state {
 struct watch_state {
   watch_state() = default;
   watch_hub_actor hub;
+  bool looking = false; // only while somebody watches
   store::relay all;
   std::map<feed_id, feed_state> feeds;
   std::map<stream_id, stream_state> streams;
@@ -229,7 +230,9 @@ void look_around(raw_watch_pointer self) {
   for (auto id : abandoned)
     end_stream(self, id);
   drop_unused(self);
-  self->after(raw_look_every, look_at_watches{});
+  self->state.looking = !self->state.streams.empty() || !self->state.feeds.empty();
+  if (self->state.looking)
+    self->after(raw_look_every, look_at_watches{});
 }
 
 watch_interface::behavior_type behave_raw_watch(raw_watch_pointer self,
@@ -237,9 +240,12 @@ watch_interface::behavior_type behave_raw_watch(raw_watch_pointer self,
   self->state.hub = hub;
   // Numbers of incarnations do not meet: a stream of the one before is gone, not another's.
   self->state.all = store::relay{(std::uint64_t{self->place().incarnation} << 32) + 1};
-  self->after(raw_look_every, look_at_watches{});
   return {
-    [self](const follow_raw& m) { return take_follow(self, m); },
+    [self](const follow_raw& m) {
+      if (!std::exchange(self->state.looking, true))
+        self->after(raw_look_every, look_at_watches{});
+      return take_follow(self, m);
+    },
     [self](const next_raw& m) { return take_next(self, m); },
     [self](const unfollow_raw& m) {
       auto on = stream_id{m.stream};

@@ -1,6 +1,7 @@
 #include "actors/storage/replica.hpp"
 
 #include "actors/kernel/pool.hpp"
+#include "actors/kernel/urgency.hpp"
 #include "actors/storage/host.hpp"
 #include "actors/storage/identity.hpp"
 #include "store/machine/command.hpp"
@@ -87,7 +88,7 @@ std::string encoded(const store::transaction& what, const seal::keyring_ptr& key
 
 kernel::reply<transacted> take_write(host_ptr self, const transact& m) {
   auto& s = self->state;
-  if (s.proposals.under_way >= s.with.settings.max_waiting)
+  if (s.proposals.under_way >= s.with.settings.max_waiting * (kernel::is_urgent(*self) ? 2 : 1))
     return kernel::answer(failure{.reason = reason::too_many_requests,
                                   .message = "too many writes are under way",
                                   .causes = {},
@@ -158,6 +159,13 @@ leadership leadership_now(host_ptr self) {
   return out;
 }
 
+/// A leader's heartbeats go before the writes that wait here. A follower's tick stays behind the
+/// leader's messages: it must not campaign because it has not read them.
+void next_tick(host_ptr self) {
+  const kernel::urgently beats{self->state.leadership.role == raft::role_name::leader};
+  self->after(self->state.with.settings.tick, tick{});
+}
+
 void start(host_ptr self, replica_dependencies with) {
   auto& s = self->state;
   s.with = std::move(with);
@@ -166,13 +174,15 @@ void start(host_ptr self, replica_dependencies with) {
   s.applied = s.upkeep.flushed = s.with.store.state->facts().applied;
   s.current = s.with.store.state->current();
   s.upkeep.compaction = store::compaction_schedule{s.with.settings.compact_after};
+  auto& slice = s.with.settings.raft.max_apply_bytes;
+  slice = std::min(slice, apply_slice);
   s.core = std::make_unique<raft::core>(s.with.settings.raft, std::move(from));
   reset_hub(self);
   note_members(self);
   const auto& members = s.core->members().members;
   if (members.size() == 1 && members.front().id == s.with.settings.raft.self)
     step(self, raft::campaign{});
-  self->after(s.with.settings.tick, tick{});
+  next_tick(self);
 }
 
 replica_interface::behavior_type behave(host_ptr self, replica_dependencies with) {
@@ -214,7 +224,7 @@ replica_interface::behavior_type behave(host_ptr self, replica_dependencies with
     [self](const kernel::link_up& m) { connection_stands(self, m.peer); },
     [self](const kernel::link_down& m) { connection_lost(self, m.peer); },
     [self](const tick&) {
-      self->after(self->state.with.settings.tick, tick{});
+      next_tick(self);
       step(self, raft::tick{});
       tell_hub(self);
       keep_up(self);
@@ -224,6 +234,8 @@ replica_interface::behavior_type behave(host_ptr self, replica_dependencies with
     [self](const send_notices&) { send_held(self); },
     [self](const flush_queues&) {
       self->state.flush_scheduled = false;
+      if (auto done = std::exchange(self->state.slice_applied, std::nullopt))
+        step(self, raft::applied{*done});
       propose_waiting(self);
       ask_reads(self);
     },
