@@ -3,6 +3,7 @@
 #include "actors/controllers/recorder.hpp"
 #include "actors/controllers/shell/quota_waits.hpp"
 #include "actors/controllers/shell/reconciler.hpp"
+#include "actors/kernel/urgency.hpp"
 #include "config/settings/master.hpp"
 
 #include <algorithm>
@@ -56,6 +57,8 @@ client::informer_actor warm::of(const resource& r) {
 kernel::child warm::child() const {
   kernel::tree out;
   for (const auto& [r, handle] : all_) {
+    if (std::ranges::find(cold_, r) != cold_.end())
+      continue;
     client::informer_settings with;
     with.what.group = r.group;
     with.what.version = r.version;
@@ -68,6 +71,20 @@ kernel::child warm::child() const {
        .slot = handle.slot()});
   }
   return {.name = "informers", .spawn = kernel::subtree(std::move(out))};
+}
+
+kernel::child warm::while_leading(const resource& r, const client::api_actor& server) {
+  of(r);
+  cold_.push_back(r);
+  const client::informer_settings with{
+    .what = {.group = r.group, .version = r.version, .resource = r.plural, .from = user_},
+    .servers = {server}};
+  return {.name = r.plural + "-informer",
+          .spawn =
+            [with](const kernel::place& at) {
+              return kernel::put_first(client::spawn_informer(at, with));
+            },
+          .slot = all_.at(r).slot()};
 }
 
 void add_controllers(kernel::tree& to, warm& informers, const dependencies& with) {

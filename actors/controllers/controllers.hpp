@@ -21,12 +21,16 @@ public:
   client::informer_actor of(const resource& r);
   /// Those that were asked for, as children "informers/NAME".
   kernel::child child() const;
+  /// Takes one out of them that is not worth keeping warm: for the leader scope, before its
+  /// readers. It watches at `server`, and goes before other actors.
+  kernel::child while_leading(const resource& r, const client::api_actor& server);
 
 private:
   kernel::process_ptr process_;
   std::vector<client::api_actor> servers_;
   api::user user_;
   std::map<resource, kernel::stable<client::informer_actor>> all_;
+  std::vector<resource> cold_;
 };
 
 /// One actor for each row of the table that `with.chosen` has. `with.informers` need not be set.

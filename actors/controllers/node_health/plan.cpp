@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <utility>
 
 namespace troupe::node_health {
 namespace {
@@ -125,25 +126,48 @@ control::patch not_ready(const views::pod& p, instant now) {
 
 } // namespace
 
-void heartbeats::lease(const std::string& node, std::optional<instant> renewed, instant now) {
+heartbeats::entry& heartbeats::entry_of(const std::string& node, instant now) {
   auto [at, fresh] = nodes_.try_emplace(node);
-  if (fresh || at->second.lease != renewed)
-    at->second.at = now;
-  at->second.lease = renewed;
+  if (fresh)
+    heard(node, at->second, now);
+  return at->second;
+}
+
+void heartbeats::heard(const std::string& node, entry& of, instant when) {
+  by_time_.erase({std::exchange(of.at, when), node});
+  by_time_.emplace(when, node);
+}
+
+void heartbeats::lease(const std::string& node, std::optional<instant> renewed, instant now) {
+  if (auto& e = entry_of(node, now); std::exchange(e.lease, renewed) != renewed)
+    heard(node, e, now);
 }
 
 void heartbeats::status(const std::string& node, std::optional<instant> heartbeat, instant now) {
-  auto [at, fresh] = nodes_.try_emplace(node);
-  if (fresh || at->second.status != heartbeat)
-    at->second.at = now;
-  at->second.status = heartbeat;
+  if (auto& e = entry_of(node, now); std::exchange(e.status, heartbeat) != heartbeat)
+    heard(node, e, now);
 }
 
-instant heartbeats::last(const std::string& node, instant now) {
-  auto [at, fresh] = nodes_.try_emplace(node);
-  if (fresh)
-    at->second.at = now;
-  return at->second.at;
+void heartbeats::drop(const std::string& node) {
+  if (auto was = nodes_.extract(node))
+    by_time_.erase({was.mapped().at, node});
+}
+
+instant heartbeats::last(const std::string& node, instant now) { return entry_of(node, now).at; }
+
+std::vector<std::string> heartbeats::silent_since(instant when) const {
+  std::vector<std::string> out;
+  for (auto at = by_time_.begin(); at != by_time_.end() && at->first < when; ++at)
+    out.push_back(at->second);
+  return out;
+}
+
+void heartbeats::looked(instant now, duration usual) {
+  auto absent = now - std::exchange(looked_, now).value_or(now) - usual;
+  if (absent <= duration{})
+    return;
+  for (auto& [node, e] : nodes_)
+    heard(node, e, e.at + absent);
 }
 
 control::actions plan_node(const node_observed& o) {
@@ -152,6 +176,8 @@ control::actions plan_node(const node_observed& o) {
   std::vector<condition> changed;
   if (is_silent(o))
     changed = silent(o);
+  if (!changed.empty() && o.last_sign) // stores nothing; a conflict ends the plan
+    out.push_back(control::patch{.at = *o.last_sign, .body = "{}"});
   if (!changed.empty())
     out.push_back(control::patch{
       .at = where,

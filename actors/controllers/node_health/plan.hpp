@@ -6,6 +6,8 @@
 #include "config/api/views/node.hpp"
 #include "config/api/views/pod.hpp"
 
+#include <set>
+
 namespace troupe::node_health {
 
 struct health_settings {
@@ -22,9 +24,14 @@ public:
   /// `renewed`: the lease's renewTime, or the Ready condition's lastHeartbeatTime.
   void lease(const std::string& node, std::optional<instant> renewed, instant now);
   void status(const std::string& node, std::optional<instant> heartbeat, instant now);
-  void drop(const std::string& node) { nodes_.erase(node); }
+  void drop(const std::string& node);
   /// Of a node never heard of: `now` the first time it is asked for.
   instant last(const std::string& node, instant now);
+  /// Those that were last heard of before `when`. Costs as much as it finds.
+  std::vector<std::string> silent_since(instant when) const;
+  /// The monitor looks `now`. What passed since its last look, beyond `usual`, is no node's
+  /// silence: nobody was listening.
+  void looked(instant now, duration usual);
 
 private:
   struct entry {
@@ -32,7 +39,12 @@ private:
     std::optional<instant> status;
     instant at{};
   };
+  entry& entry_of(const std::string& node, instant now);
+  void heard(const std::string& node, entry& of, instant when);
+
   std::map<std::string, entry> nodes_;
+  std::set<std::pair<instant, std::string>> by_time_;
+  std::optional<instant> looked_;
 };
 
 struct node_observed {
@@ -42,6 +54,9 @@ struct node_observed {
   std::vector<views::pod> pods{}; // bound to it
   bool may_evict = true;          // the zone is not in a state where evictions stop
   health_settings limits{};
+  /// Its lease, or without one the Node, in the version that was seen. It is taken for lost only if
+  /// the store still has that version: the monitor's cache may be behind. Unset: without asking.
+  std::optional<control::target> last_sign{};
 };
 
 /// Conditions, taints and the readiness of its pods.

@@ -17,8 +17,10 @@ struct lost_sight {
 template <class F> auto inspect(F& f, lost_sight& m) {
   return f(caf::meta::type_name("lease.lost_sight"), m.master, m.nodes);
 }
+/// Something may have changed: the term, the masters, a link.
 struct look_round {
   using local_only = void;
+  bool regular = false; // the watcher's own, which comes again
 };
 
 using watcher_actor = caf::typed_actor< //

@@ -2,6 +2,7 @@
 
 #include "actors/client/steady.hpp"
 #include "actors/kernel/actor.hpp"
+#include "actors/kernel/urgency.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -10,8 +11,8 @@
 namespace troupe::node_health {
 namespace {
 
-constexpr duration look_every = 100ms;
-constexpr duration repeat_every = 1s;
+constexpr duration look_every = 1s;         // a vote is repeated as often
+constexpr duration repeat_none_every = 10s; // a vote that no node is lost
 
 struct watcher_state {
   watcher_state() = default;
@@ -25,6 +26,9 @@ struct watcher_state {
   std::map<std::string, std::set<std::string>> votes; // of the others, as last told
   term_id term{};
   instant told{};
+  bool outdated = true; // the board
+  bool looks_soon = false;
+  bool suspended = false; // as last published
 };
 using watcher_pointer = kernel::self_ptr<watcher_actor, watcher_state>;
 
@@ -41,6 +45,8 @@ void publish(watcher_pointer self) {
   if (suspended) // nothing new for now
     std::erase_if(suspects, [&](const auto& n) { return !s.suspects.contains(n); });
   s.suspects = suspects;
+  s.suspended = suspended;
+  s.outdated = false;
   std::set<std::string> seen;
   if (suspended) // nobody reads it otherwise, and it is copied ten times a second
     std::set_difference(s.nodes.begin(), s.nodes.end(), s.lost.begin(), s.lost.end(),
@@ -60,6 +66,8 @@ void take_vote(watcher_pointer self, const std::string& master, std::set<std::st
   auto& s = self->state;
   auto& before = s.votes[master];
   auto who = voter(s, master);
+  if (nodes == before)
+    return;
   for (const auto& n : before)
     if (!nodes.contains(n))
       s.doubts.found(who, n);
@@ -67,69 +75,80 @@ void take_vote(watcher_pointer self, const std::string& master, std::set<std::st
     if (!before.contains(n))
       s.doubts.lost(who, n, client::steady(self));
   before = std::move(nodes);
-  publish(self);
-}
-
-void own_vote(watcher_pointer self) {
-  take_vote(self, self->state.with.self, self->state.lost);
-  tell_others(self);
+  s.outdated = true;
 }
 
 /// Who has left the cluster has no vote.
 void know_masters(watcher_pointer self) {
   auto& s = self->state;
   auto before = std::exchange(s.masters, s.with.masters());
+  s.outdated = s.outdated || before.size() != s.masters.size();
+  s.doubts.sizes(s.masters.size() + 1, s.nodes.size());
   for (const auto& [name, handle] : before)
     if (!s.masters.contains(name))
       take_vote(self, name, {});
 }
 
-void look_at_node(watcher_pointer self) {
+void look_at_node(watcher_pointer self, bool regular) {
   auto& s = self->state;
+  auto now = client::steady(self);
+  s.looks_soon = false;
   know_masters(self);
   if (auto term = s.with.term(); term != s.term) {
     s.term = term;
-    s.doubts.leader_changed(client::steady(self));
+    s.doubts.leader_changed(now);
+    self->after(s.doubts.resumes() - now, look_round{});
   }
-  if (client::steady(self) - s.told >= repeat_every)
+  auto news = s.votes[s.with.self] != s.lost;
+  take_vote(self, s.with.self, s.lost);
+  if (news || (regular && (!s.lost.empty() || now - s.told >= repeat_none_every)))
     tell_others(self);
-  publish(self);
+  if (s.outdated || s.suspended != s.doubts.suspended(now))
+    publish(self);
+}
+
+/// Behind what waits in the mailbox: the links of many nodes come and go together.
+void look_soon(watcher_pointer self) {
+  if (self->state.outdated && !std::exchange(self->state.looks_soon, true))
+    self->tell(watcher_actor{self}, look_round{});
 }
 
 watcher_actor::behavior_type behave_watcher(watcher_pointer self, watcher_settings with) {
   self->state.doubts = suspicion{with.limits};
   self->state.with = std::move(with);
   self->state.masters = self->state.with.masters();
-  self->after(look_every, look_round{});
+  self->after(0ns, look_round{.regular = true});
   return {
     [self](const kernel::link_up& m) {
       auto& s = self->state;
-      if (m.peer.role != kernel::role::node)
-        return;
-      s.nodes.insert(m.peer.name);
-      if (s.lost.erase(m.peer.name) > 0)
-        own_vote(self);
-      else
-        publish(self);
+      s.outdated = true; // a master may be a new one
+      if (m.peer.role == kernel::role::node) {
+        s.nodes.insert(m.peer.name);
+        s.lost.erase(m.peer.name);
+      }
+      look_soon(self);
     },
     [self](const kernel::link_down& m) {
       auto& s = self->state;
+      s.outdated = true;
       if (m.peer.role == kernel::role::master) {
         // Its vote no longer counts; when it comes back it tells everything again.
         take_vote(self, m.peer.name, {});
-        return;
+      } else {
+        s.nodes.insert(m.peer.name);
+        s.lost.insert(m.peer.name);
       }
-      s.nodes.insert(m.peer.name);
-      if (s.lost.insert(m.peer.name).second)
-        own_vote(self);
+      look_soon(self);
     },
     [self](const lost_sight& m) {
       if (self->state.masters.contains(m.master))
         take_vote(self, m.master, {m.nodes.begin(), m.nodes.end()});
+      look_soon(self);
     },
-    [self](const look_round&) {
-      self->after(look_every, look_round{});
-      look_at_node(self);
+    [self](const look_round& m) {
+      if (m.regular)
+        self->after(look_every, m);
+      look_at_node(self, m.regular);
     },
   };
 }
@@ -137,7 +156,8 @@ watcher_actor::behavior_type behave_watcher(watcher_pointer self, watcher_settin
 } // namespace
 
 watcher_actor spawn_watcher(const kernel::place& at, watcher_settings with) {
-  return kernel::spawn<watcher_actor, watcher_state>(at, behave_watcher, std::move(with));
+  return kernel::put_first(
+    kernel::spawn<watcher_actor, watcher_state>(at, behave_watcher, std::move(with)));
 }
 
 void register_types(kernel::message_types& types) { types.add<lost_sight>("lease.lost_sight"); }

@@ -17,7 +17,7 @@ struct watcher_settings {
   /// The other masters as they are known now, by name. Called now and then on the actor's thread.
   std::function<std::map<std::string, watcher_actor>()> masters;
   control::suspects_ptr board;
-  std::function<term_id()> term; // of the leader as far as known: a change suspends
+  std::function<term_id()> term; // of the leader as far as known; tell look_round when it changes
   suspicion::settings limits{};
 };
 

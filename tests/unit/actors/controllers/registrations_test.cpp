@@ -2,6 +2,7 @@
 // decide.
 #include "actors/controllers/registrations.hpp"
 #include "actors/controllers/shell/cache.hpp"
+#include "config/base/effort.hpp"
 #include "config/settings/master.hpp"
 
 #include <doctest/doctest.h>
@@ -109,6 +110,64 @@ TEST_CASE("node health: the pods of a lost zone move at the rate of their zone")
   CHECK_FALSE(evicts("a2", 5s));
   CHECK(evicts("a2", 10s));
   CHECK(evicts("b2", 10s));
+}
+
+json lease(const std::string& name, int second) {
+  return {{"apiVersion", "coordination.k8s.io/v1"},
+          {"kind", "Lease"},
+          {"metadata", {{"name", name}, {"namespace", "kube-node-lease"}, {"uid", name}}},
+          {"spec", {{"renewTime", api::format_micro_time(start + second * 1s)}}}};
+}
+
+/// Two nodes that have just renewed their leases.
+seat two_nodes() {
+  seat s{node_health_controller};
+  for (const char* name : {"dead", "living"}) {
+    s.put(of::nodes, node(name, "True"));
+    s.put(of::leases, lease(name, 0));
+  }
+  return s;
+}
+
+TEST_CASE("node health: a dead node is found after its grace, if its lease is still the same") {
+  auto s = two_nodes();
+  for (int second = 0; second <= 40; second += 5) {
+    s.put(of::leases, lease("living", second));
+    CHECK(s.tick(start + second * 1s).empty());
+  }
+  CHECK(s.tick(start + 45s) == keys{"dead"});
+  auto orders = s.plan("dead", start + 45s);
+  REQUIRE(orders.size() >= 2);
+  const target seen{of::leases, "kube-node-lease", "dead", "dead", revision{2}};
+  CHECK(std::get<patch>(*orders.begin()) == patch{.at = seen, .body = "{}"});
+  CHECK(std::get<patch>(*std::next(orders.begin())).body.find("Unknown") != std::string::npos);
+  s.put(of::leases, lease("dead", 44)); // the cache was behind, and the first patch a conflict
+  CHECK(s.plan("dead", start + 46s).empty());
+}
+
+TEST_CASE("node health: the time in which the monitor stood still is no node's silence") {
+  auto s = two_nodes();
+  CHECK(s.tick(start).empty());
+  CHECK(s.plan("living", start + 10min).empty());
+  CHECK(s.tick(start + 10min).empty());
+  s.put(of::leases, lease("living", 600));
+  keys due;
+  for (int second = 5; second <= 35; second += 5)
+    due.merge(s.tick(start + 10min + second * 1s));
+  CHECK(due == keys{"dead"});
+}
+
+TEST_CASE("node health: a look visits the nodes that changed") {
+  auto s = two_nodes();
+  s.tick(start);
+  auto before = effort::spent.visited;
+  s.tick(start + 5s);
+  CHECK(effort::spent.visited == before);
+  s.gone(of::nodes, "dead");
+  keys due;
+  for (int second = 10; second <= 60; second += 5)
+    due.merge(s.tick(start + second * 1s));
+  CHECK(due == keys{"living"});
 }
 
 TEST_CASE("node ipam: reports of a node that has a subnet are no work; its going is") {
