@@ -2,6 +2,8 @@
 
 #include "actors/kernel/actor.hpp"
 
+#include "actors/kernel/urgency.hpp"
+
 #include <map>
 
 namespace troupe::client {
@@ -55,6 +57,7 @@ void run(failover_pointer self, std::shared_ptr<const call> what, kernel::promis
   auto at = choose(self);
   if (!at.server)
     return to.answer(nobody_known());
+  const kernel::urgently as_asked{kernel::is_urgent(*self)}; // or as answered, on a further try
   self->ask(at.server, *what, call_deadline).then([=](result<called> r) mutable {
     bool next = r ? elsewhere(r->answer) : elsewhere(r.error(), reads(what->what));
     if (next || !r)

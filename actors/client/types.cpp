@@ -5,7 +5,7 @@
 namespace troupe::client {
 
 void register_types(kernel::message_types& types) {
-  types.add<call>("api.call");
+  types.add<call>("api.call", kernel::lane::bulk); // an urgent one takes the other lane
   types.add<called>("api.called", kernel::lane::bulk);
   types.add<open_watch>("api.open_watch");
   types.add<watch_opened>("api.watch_opened");

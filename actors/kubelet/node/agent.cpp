@@ -1,12 +1,14 @@
 #include "actors/kubelet/node/agent.hpp"
 
 #include "actors/kernel/actor.hpp"
+#include "actors/kernel/urgency.hpp"
 #include "actors/kubelet/requests.hpp"
 #include "config/api/peek.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <utility>
 
 namespace troupe::kubelet {
 
@@ -32,6 +34,8 @@ struct agent_state {
   std::string uid;
   std::string sent; // the status that the API took
   instant sent_at{};
+  std::optional<revision> seen;      // of the Node; nothing: the next read is linearizable
+  std::optional<std::size_t> agreed; // hash of a Node that says all that `reading` does
   duration started{}; // monotonic
   std::uint64_t looks = 0;
   bool looking = false;
@@ -40,6 +44,16 @@ struct agent_state {
 using pointer = kernel::self_ptr<agent_actor, agent_state>;
 
 bool is_unfit(const node_reading& r) { return r.checked && r.checked->unfit; }
+
+template <class T> void note_reading(agent_state& s, T& part, T now) {
+  if (part != now)
+    s.agreed.reset();
+  part = std::move(now);
+}
+
+bool report_due(pointer self) {
+  return self->now() - self->state.sent_at >= self->state.with.report;
+}
 
 void next_look(pointer self) {
   auto& s = self->state;
@@ -65,13 +79,15 @@ bool awaits_runtime(pointer self, const json& before) {
          && self->monotonic() - s.started < runtime_starts_within;
 }
 
-void report(pointer self) {
+/// `node`: the hash of the Node that `sent` is from, if it was read just now.
+void report(pointer self, std::optional<std::size_t> node = {}) {
   auto& s = self->state;
   auto before = parsed(s.sent);
   auto status = node_status(s.with.node, s.reading, before, self->now());
   auto ready = says_ready(status);
-  auto due = self->now() - s.sent_at >= s.with.report;
-  if ((!due && !differs(before, status)) || (!ready && awaits_runtime(self, before)))
+  auto same = !differs(before, status);
+  s.agreed = same ? node : std::nullopt;
+  if ((same && !report_due(self)) || (!ready && awaits_runtime(self, before)))
     return next_look(self);
   json body = {{"status", std::move(status)}};
   auto request = patch_request(s.user, {"", "nodes", {}, s.with.node.name}, "status", body.dump());
@@ -82,6 +98,7 @@ void report(pointer self) {
       if (!why && r->answer.body) {
         state.sent = status_in(*r->answer.body).dump();
         state.sent_at = self->now();
+        state.seen = r->answer.version;
         state.was_ready = state.was_ready || ready;
         if (ready != state.ready_now)
           self->tell(state.with.recorder,
@@ -164,20 +181,26 @@ void register_node(pointer self) {
 
 /// What the API has may be another's: the node controller marks a node Unknown that was quiet, and
 /// only its kubelet knows better. So each look compares with the API, not with what was sent.
+/// Any master answers that by itself, with nothing older than was seen.
 void look_at_api(pointer self) {
   auto& s = self->state;
-  self
-    ->ask(s.with.api, client::call{get_request(s.user, {"", "nodes", {}, s.with.node.name})},
-          client::call_deadline)
+  auto get = get_request(s.user, {"", "nodes", {}, s.with.node.name});
+  get.options.version = std::exchange(s.seen, std::nullopt);
+  self->ask(s.with.api, client::call{std::move(get)}, client::call_deadline)
     .then([self](const result<client::called>& r) {
       auto why = r ? failure_in(r->answer) : std::optional(r.error());
       if (why && why->reason == reason::not_found) {
         self->state.registered = false; // somebody deleted the node: it comes back
         return create_node(self);
       }
-      if (!why && r->answer.body)
-        self->state.sent = status_in(*r->answer.body).dump();
-      report(self);
+      if (why || !r->answer.body)
+        return report(self);
+      self->state.seen = r->answer.version;
+      auto node = std::hash<std::string_view>{}(*r->answer.body);
+      if (self->state.agreed == node && !report_due(self))
+        return next_look(self);
+      self->state.sent = status_in(*r->answer.body).dump();
+      report(self, node);
     });
 }
 
@@ -192,7 +215,7 @@ void look_at_images(pointer self) {
   self->ask(self->state.with.engine, engine::list_images{}, runtime_deadline)
     .then([self](result<engine::images> r) {
       if (r)
-        self->state.reading.images = std::move(r->all);
+        note_reading(self->state, self->state.reading.images, std::move(r->all));
       looked(self);
     });
 }
@@ -201,11 +224,12 @@ void look_at_runtime(pointer self) {
   self->ask(self->state.with.engine, engine::ask_health{}, runtime_deadline)
     .then([self](result<engine::health> r) {
       auto& reading = self->state.reading;
-      reading.problem = r ? std::string() : r.error().message;
+      note_reading(self->state, reading.problem, r ? std::string() : r.error().message);
       if (!r)
         return looked(self);
-      reading.health = std::move(r->is);
-      reading.runtime = std::move(r->runtime);
+      note_reading(self->state, reading.health, std::move(r->is));
+      note_reading(self->state, reading.runtime.name, std::move(r->runtime.name));
+      note_reading(self->state, reading.runtime.version, std::move(r->runtime.version));
       look_at_images(self);
     });
 }
@@ -217,22 +241,29 @@ void look(pointer self) {
     return;
   ++s.looks;
   if (const auto& network = self->state.with.network)
-    self->state.reading.network = network->get();
-  s.reading.pressed = s.with.boards->pressed.get();
-  s.reading.shuts_down = s.with.boards->shuts_down.get();
+    note_reading(s, s.reading.network, network->get());
+  note_reading(s, s.reading.pressed, s.with.boards->pressed.get());
+  note_reading(s, s.reading.shuts_down, s.with.boards->shuts_down.get());
+  note_reading(s, s.reading.devices, s.with.boards->devices.get());
   s.reading.checked = s.with.boards->checked.get();
-  s.reading.devices = s.with.boards->devices.get();
+  if (s.reading.checked) // a real machine, whose facts change all the time
+    s.agreed.reset();
   auto machine = self->state.with.host;
   kernel::run(
     *self, *self->state.with.files, [machine] { return machine->facts(); }, facts_deadline)
     .then([self](result<runtime::machine_facts> r) {
       if (r) {
-        self->state.reading.machine = std::move(*r);
+        note_reading(self->state, self->state.reading.machine, std::move(*r));
         self->state.with.boards->allocatable.set(
           allocatable_of(self->state.with.node, self->state.reading.machine));
       }
       look_at_runtime(self);
     });
+}
+
+void renew_after(pointer self, duration wait) {
+  const kernel::urgently first;
+  self->after(std::max(wait, duration{}), lease_tick{});
 }
 
 void renew(pointer self) {
@@ -246,8 +277,9 @@ void renew(pointer self) {
   } else {
     request = create_request(s.user, what, lease.dump());
   }
+  const kernel::urgently first;
   self->ask(s.with.api, client::call{std::move(request)}, lease_deadline)
-    .then([self](const result<client::called>& r) {
+    .then([self, began = self->monotonic()](const result<client::called>& r) {
       auto& state = self->state;
       auto why = r ? failure_in(r->answer) : std::optional(r.error());
       auto exists = why && why->reason == reason::already_exists;
@@ -258,8 +290,8 @@ void renew(pointer self) {
       // A renewal that failed is tried again soon; the masters wait for several of them.
       auto wait = exists ? duration(0)
                   : why  ? std::min<duration>(1s, state.with.update)
-                         : spread(self, state.with.update);
-      self->after(wait, lease_tick{});
+                         : spread(self, state.with.update) - (self->monotonic() - began);
+      renew_after(self, wait);
     });
 }
 
