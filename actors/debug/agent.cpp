@@ -67,6 +67,9 @@ json actor_row(const agent_state& s, const kernel::vitals& v, const health& h) {
            {"busy", std::round(h.busy * 1e4) / 1e4},
            {"mean_ms", in_ms(h.handling)},
            {"wait_ms", in_ms(h.waiting)},
+           {"behind_ms", in_ms(v.behind)},
+           {"visited", v.spent.visited},
+           {"parsed_bytes", v.spent.parsed},
            {"restarts", v.restarts},
            {"last_death", v.last_death},
            {"rules", 0},
@@ -217,6 +220,10 @@ json state_of(agent_ptr self, const order& o) {
            {"rules", json::array()}};
   if (auto found = s.sessions.find(o.path); found != s.sessions.end())
     out.update(found->second.shown(client::steady(self)));
+  for (const auto& v : kernel::vitals_of(self->process()))
+    if (v.path == o.path)
+      out.update(
+        {{"messages", v.messages}, {"visited", v.spent.visited}, {"parsed_bytes", v.spent.parsed}});
   if (o.what == verb::record)
     out["recording"] = s.tapes.at(o.path).id;
   return out;

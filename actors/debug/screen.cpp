@@ -119,6 +119,8 @@ screen_line actor_line(const listed_actor& one, const screen_form& form) {
                          {a.at("rate"), 8},
                          {a.at("waiting"), 7},
                          {a.at("restarts"), 8},
+                         {a.value("visited", json{}), 9},
+                         {a.value("parsed_bytes", json{}), 12},
                          {state, -6}})
                   + name};
   if (state != "ok")
@@ -133,7 +135,7 @@ std::string top_screen(const json& picture, screen_form& form) {
   add_lane(picture.at("raft"), out);
   add_trouble(picture, out);
   out.emplace_back();
-  out.push_back({"BUSY%    MSG/s WAITING RESTARTS STATE  ACTOR", as_heading});
+  out.push_back({"BUSY%    MSG/s WAITING RESTARTS   VISITED PARSED BYTES STATE  ACTOR", as_heading});
   auto actors = listed(picture, form);
   auto room = form.rows == 0 ? actors.size() : form.rows - std::min(form.rows, out.size());
   room = std::min(room, actors.size());
@@ -152,6 +154,9 @@ std::string held_screen(const json& state) {
   screen_lines out{{state.value("actor", "")
                     + (state.value("paused", false) ? " is paused" + rest(state) : " runs") + "; "
                     + state.at("held").dump() + " held"}};
+  if (state.contains("messages")) // earlier releases do not say
+    out.push_back({state.at("messages").dump() + " messages handled, " + state.at("visited").dump()
+                   + " objects visited, " + state.at("parsed_bytes").dump() + " bytes parsed"});
   for (const auto& r : state.at("rules")) {
     auto text = "rule" + rest(r) + ": " + r.value("do", "") + " " + r.at("left").dump();
     for (std::string part : {"type", "object"})

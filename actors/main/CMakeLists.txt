@@ -45,6 +45,9 @@ troupe_module(main_upkeep
 troupe_module(actors_main_upkeep SOURCES upkeep/peers.cpp upkeep/chores.cpp
   USES main_upkeep manifests actors_checkup actors_storage api_auth)
 
+troupe_module(main_figures SOURCES process/cores.cpp commands/behind.cpp
+  USES config_base LINKS nlohmann_json::nlohmann_json)
+
 troupe_module(actors_main
   SOURCES master/master.cpp master/status.cpp master/kubelet_clients.cpp master/master_secrets.cpp master/observers.cpp master/https_get.cpp master/etcd_store.cpp master/members.cpp
           node/node_places.cpp node/node_proxy.cpp node/node_images.cpp node/node_cordon.cpp node/node_network.cpp
@@ -58,7 +61,7 @@ troupe_module(actors_main
           commands/top.cpp commands/debug.cpp commands/replay.cpp commands/console.cpp commands/own_access.cpp
           commands/member.cpp commands/snapshot.cpp commands/recover.cpp commands/kube_apiserver.cpp commands/preflight.cpp
           commands/bench.cpp commands/convert.cpp commands/settings.cpp commands/options.cpp
-  USES actors_main_upkeep actors_trace why config_versions actors_main_up actors_main_master actors_main_join actors_bench actors_kernel_asio actors_storage_disk store_etcd store_seal_configuration actors_api_front
+  USES main_figures actors_main_upkeep actors_trace why config_versions actors_main_up actors_main_master actors_main_join actors_bench actors_kernel_asio actors_storage_disk store_etcd store_seal_configuration actors_api_front
        actors_main_address actors_kubelet actors_kubelet_server actors_console chaos_host actors_network actors_names actors_usage netd_balancer
        runtime_host runtime_containerd runtime_cri runtime_devices runtime_fake runtime_image runtime_preflight_survey actors_debug actors_chaos_gateway actors_kubelet_statics actors_kubelet_relief
   LINKS nlohmann_json::nlohmann_json CLI11::CLI11)

@@ -11,8 +11,11 @@ void head(std::string& out, const char* name, const char* type) {
 
 } // namespace
 
-void board::set(const std::string& worker, const dispatcher& now) {
+void board::set(const std::string& worker, const dispatcher& now, bool nominal) {
   told t{.levels = now.levels(), .counts = now.counts()};
+  if (!nominal)
+    for (auto& l : t.levels)
+      l.nominal = 0;
   std::lock_guard guard{lock_};
   workers_[worker] = std::move(t);
 }

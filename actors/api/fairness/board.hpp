@@ -9,7 +9,8 @@ namespace troupe::fairness {
 
 class board {
 public:
-  void set(const std::string& worker, const dispatcher& now);
+  /// `nominal`: its seats are a share of the configured ones.
+  void set(const std::string& worker, const dispatcher& now, bool nominal = true);
   /// apiserver_flowcontrol_*, of all workers together.
   std::string text() const;
 

@@ -71,7 +71,7 @@ void tell_board(pointer self) {
   if (!s.with.flows || self->now() - s.flows_told < look_every)
     return;
   s.flows_told = self->now();
-  s.with.flows->set(self->path(), s.fair);
+  s.with.flows->set(self->path(), s.fair, !s.with.for_leases);
 }
 
 void run_next(pointer self);

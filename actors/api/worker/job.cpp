@@ -8,6 +8,7 @@
 #include "actors/api/worker/outside.hpp"
 #include "actors/api/worker/state.hpp"
 #include "actors/kernel/trace/remark.hpp"
+#include "actors/kernel/urgency.hpp"
 #include "config/base/contained.hpp"
 
 #include <nlohmann/json.hpp>
@@ -87,6 +88,7 @@ template <class F> auto in_this_chain(F then) {
 void ask_for_all(pointer self) {
   auto& s = self->state;
   s.viewing = true;
+  const kernel::urgently first{s.with.for_leases};
   storage::get_view any{.how = storage::get_view::freshness::any, .at = {}};
   self->ask(s.with.replica, any, at_hand)
     .then([self, all = std::exchange(s.viewers, {})](const result<storage::viewed>& v) {
@@ -347,6 +349,7 @@ at_once perform(pointer self, const job_ptr& j, order::propose) {
   auto what = j->core.transaction();
   auto cause = what.cause = kernel::trace::current_cause();
   what.fence = j->core.request().fence;
+  const kernel::urgently first{self->state.with.for_leases};
   self->ask(self->state.with.replica, storage::transact{std::move(what)}, left(self, j))
     .then([=](result<storage::transacted> r) {
       if (!r || r->what.first == revision{}) // the store names only those who changed something

@@ -6,6 +6,7 @@
 #include "actors/api/worker/state.hpp"
 #include "actors/api/worker/streams.hpp"
 #include "actors/kernel/links/links.hpp"
+#include "actors/kernel/urgency.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -125,7 +126,9 @@ worker_actor::behavior_type worker(pointer self, const dependencies& with) {
 client::api_actor spawn_api(const kernel::place& at, dependencies with) {
   if (!with.kinds)
     with.kinds = std::make_shared<pipeline::served_kinds>(with.catalog);
-  return kernel::spawn<worker_actor, api_state>(at.with_mailbox(65'536), worker, std::move(with));
+  const auto first = with.for_leases;
+  auto it = kernel::spawn<worker_actor, api_state>(at.with_mailbox(65'536), worker, std::move(with));
+  return first ? kernel::put_first(it) : it;
 }
 
 } // namespace troupe::api_worker

@@ -48,6 +48,9 @@ struct dependencies {
   std::shared_ptr<aggregation::directory> aggregated{}; // null: the pipeline serves all
   http::proxy_headers proxies{};                        // how users are named to an aggregated API
   pipeline::parsed_objects objects{}; // shared by the workers that get a copy of these dependencies
+  /// It serves only the nodes' leases: it goes before other actors, its writes go before others',
+  /// and its seats are not taken from theirs.
+  bool for_leases = false;
 };
 
 /// One worker; a master has several, each with its own watches. Whoever speaks to it is trusted to

@@ -1,5 +1,6 @@
 // status and kill: what runs, and its end.
 #include "actors/checkup/reports.hpp"
+#include "actors/main/commands/behind.hpp"
 #include "actors/main/commands/cluster.hpp"
 #include "actors/main/program.hpp"
 #include "actors/main/up/control.hpp"
@@ -101,6 +102,7 @@ json gather(cluster_client& cluster) {
       for (const auto& a : told->value("actors", json::array()))
         out["actors"].push_back(a);
   }
+  out["behind"] = behind_of(out["actors"]);
   return out;
 }
 
@@ -133,16 +135,22 @@ void print(const json& all) {
     line(n, "node");
     alarms += problems_of(n, "node");
   }
+  alarms += behind_lines(all.at("behind"));
   if (!alarms.empty())
     std::cout << "\n" << alarms;
   std::cout << "\n"
             << std::setw(12) << "PROCESS" << std::setw(40) << "ACTOR" << std::setw(10) << "RESTARTS"
             << std::setw(9) << "MAILBOX"
-            << "MESSAGES\n";
+            << std::setw(11) << "MESSAGES" << std::setw(11) << "BEHIND ms" << std::setw(12)
+            << "VISITED" << "PARSED BYTES\n";
+  auto figure = [](const json& a, const char* key) { // earlier releases tell fewer
+    return a.contains(key) ? a.at(key).dump() : "-";
+  };
   for (const auto& a : all.at("actors"))
     std::cout << std::setw(12) << a.value("process", "") << std::setw(40) << a.value("path", "")
               << std::setw(10) << a.value("restarts", 0) << std::setw(9) << a.value("mailbox", 0)
-              << a.value("messages", 0) << "\n";
+              << std::setw(11) << figure(a, "messages") << std::setw(11) << figure(a, "behind_ms")
+              << std::setw(12) << figure(a, "visited") << figure(a, "parsed_bytes") << "\n";
 }
 
 result<int> run_status(const common_options& common, bool as_json) {

@@ -3,25 +3,45 @@
 #include "actors/api/auth/authorize.hpp"
 #include "actors/api/policy/inspection.hpp"
 #include "actors/api/policy/keeper.hpp"
+#include "actors/api/worker/spread.hpp"
 #include "actors/controllers/controllers.hpp"
 #include "actors/controllers/node_health/watcher.hpp"
 #include "actors/controllers/shell/reconciler.hpp"
 #include "actors/controllers/volumes/kinds.hpp"
 #include "actors/kernel/actor.hpp"
+#include "actors/kernel/urgency.hpp"
 #include "actors/main/master/bootstrap.hpp"
 #include "actors/scheduler/scheduler.hpp"
 
 namespace troupe::program {
 namespace {
 
-constexpr duration look_every = 100ms;
+leadership_note_actor::behavior_type
+keep_note(kernel::self_ptr<leadership_note_actor, kernel::stateless> self,
+          const storage::replica_actor& of, const std::shared_ptr<leadership_note>& to,
+          const node_health::watcher_actor& watcher, duration every) {
+  self->after(1ms, look_up{.regular = true});
+  return {[=](const look_up& m) {
+    if (m.regular)
+      self->after(every, m);
+    self->ask(of, storage::get_leadership{}, 1s).then([=](result<storage::leadership> l) {
+      if (!l)
+        return;
+      auto another_term = l->term != to->get().term;
+      to->set(std::move(*l));
+      if (another_term)
+        self->tell(watcher, node_health::look_round{});
+    });
+  }};
+}
 
 /// Everything that acts on the cluster, and only while this master leads.
-kernel::tree leader_tree(const control_plane_dependencies& with, control::warm& informers,
-                         const control::suspects_ptr& suspects,
+kernel::tree leader_tree(const kernel::process& process, const control_plane_dependencies& with,
+                         control::warm& informers, const control::suspects_ptr& suspects,
                          const scheduler::scheduler_actor& decides) {
   const auto& set = with.settings;
-  auto api = with.api.back();
+  // The first worker has the informers and the bindings; the controllers share the others.
+  auto api = api_worker::spread(process, {.workers = {with.api.begin() + 1, with.api.end()}});
   bootstrap_dependencies bootstrap{.api = api,
                                    .net = set.net,
                                    .api_port = set.api_port,
@@ -29,6 +49,8 @@ kernel::tree leader_tree(const control_plane_dependencies& with, control::warm& 
                                    .authentication = with.authentication};
   kernel::tree out;
   out.children = {
+    // Leases change all the time, and a new leader gives each node its full grace anyway.
+    informers.while_leading(control::of::leases, with.leases),
     {.name = "bootstrap",
      .spawn = [bootstrap](const kernel::place& at) { return spawn_bootstrap(at, bootstrap); }},
     {.name = "policy",
@@ -53,7 +75,7 @@ kernel::tree leader_tree(const control_plane_dependencies& with, control::warm& 
                             .sign = with.sign,
                             .account_token = with.account_token});
   scheduler::binder_settings binder{
-    .scheduler = decides, .api = api, .user = authz::internal_user("scheduler")};
+    .scheduler = decides, .api = with.api.front(), .user = authz::internal_user("scheduler")};
   if (with.schedules)
     out.children.push_back({.name = "binder", .spawn = [binder](const kernel::place& at) {
                               return scheduler::spawn_binder(at, binder);
@@ -65,10 +87,9 @@ kernel::tree leader_tree(const control_plane_dependencies& with, control::warm& 
 }
 
 /// On every master: which nodes it has lost sight of, told to the others.
-kernel::child watcher_child(const kernel::process_ptr& process, kernel::links& links,
-                            const control_plane_dependencies& with,
+kernel::child watcher_child(const kernel::stable<node_health::watcher_actor>& watcher,
+                            kernel::links& links, const control_plane_dependencies& with,
                             const control::suspects_ptr& suspects) {
-  kernel::stable<node_health::watcher_actor> watcher{process};
   kernel::portal portal{node_health::watcher_portal, watcher.handle()};
   portal.accept<node_health::lost_sight>({kernel::role::master});
   links.offer(std::move(portal));
@@ -112,9 +133,19 @@ void add_control_plane(kernel::tree& to, const kernel::process_ptr& process, ker
   s.core.score_percentage = with.settings.score_percentage;
   s.core.waiting.first_pause = with.settings.backoff_initial;
   s.core.waiting.longest_pause = with.settings.backoff_max;
-  auto leader = leader_tree(with, informers, suspects, decides);
+  auto leader = leader_tree(*process, with, informers, suspects, decides);
+  const kernel::stable<node_health::watcher_actor> watcher{process};
+  to.children.push_back({.name = "leadership",
+                         .spawn =
+                           [from = with.replica, note = with.leadership, told = watcher.handle(),
+                            every = with.note_every](const kernel::place& at) {
+                             return kernel::put_first(
+                               kernel::spawn<leadership_note_actor, kernel::stateless>(
+                                 at, keep_note, from, note, told, every));
+                           },
+                         .slot = with.note});
   to.children.push_back(informers.child()); // of all that was asked for so far
-  to.children.push_back(watcher_child(process, links, with, suspects));
+  to.children.push_back(watcher_child(watcher, links, with, suspects));
   to.children.push_back({.name = "scheduler",
                          .spawn =
                            [s](const kernel::place& at) {
@@ -123,25 +154,6 @@ void add_control_plane(kernel::tree& to, const kernel::process_ptr& process, ker
                          .slot = decides.slot()});
   to.children.push_back(
     {.name = "leader", .spawn = kernel::leader_scope(std::move(leader)), .slot = scope});
-}
-
-leadership_note_actor spawn_leadership_note(const kernel::place& at, storage::replica_actor replica,
-                                            std::shared_ptr<leadership_note> note) {
-  using pointer = kernel::self_ptr<leadership_note_actor, kernel::stateless>;
-  return kernel::spawn<leadership_note_actor, kernel::stateless>(
-    at,
-    [](pointer self, const storage::replica_actor& of,
-       const std::shared_ptr<leadership_note>& to) -> leadership_note_actor::behavior_type {
-      self->after(1ms, look_up{});
-      return {[self, of, to](const look_up&) {
-        self->after(look_every, look_up{});
-        self->ask(of, storage::get_leadership{}, 1s).then([to](result<storage::leadership> l) {
-          if (l)
-            to->set(std::move(*l));
-        });
-      }};
-    },
-    std::move(replica), std::move(note));
 }
 
 } // namespace troupe::program

@@ -26,10 +26,14 @@ using leadership_note = board<storage::leadership>;
 
 struct control_plane_dependencies {
   settings::master settings;
-  std::vector<client::api_actor> api; // of this master; the last one serves the leader scope
+  std::vector<client::api_actor> api; // the workers of this master: at least two
+  client::api_actor leases;           // its worker for the nodes' leases
+  storage::replica_actor replica;
+  kernel::stable_slot note; // of the leadership_note_actor that keeps `leadership` up to date
+  duration note_every{};    // it looks so often without being told
   schema::catalog_ptr catalog;
   std::string ca_pem;
-  std::shared_ptr<const leadership_note> leadership;
+  std::shared_ptr<leadership_note> leadership;
   masters_board_ptr masters;
   std::function<std::vector<std::string>()> ready_masters;
   std::vector<kernel::child> scope{}; // what else lives in the leader scope
@@ -44,12 +48,11 @@ struct control_plane_dependencies {
 void add_control_plane(kernel::tree& to, const kernel::process_ptr& process, kernel::links& links,
                        const control_plane_dependencies& with, const kernel::stable_slot& scope);
 
+/// Who leads may have changed.
 struct look_up {
   using local_only = void;
+  bool regular = false; // the actor's own, which comes again
 };
 using leadership_note_actor = caf::typed_actor<proto::tell<look_up>>;
-/// Keeps the note up to date.
-leadership_note_actor spawn_leadership_note(const kernel::place& at, storage::replica_actor replica,
-                                            std::shared_ptr<leadership_note> note);
 
 } // namespace troupe::program

@@ -1,5 +1,6 @@
 // The actors at a master's edge, and what each is given.
 #include "actors/api/auth/authorize.hpp"
+#include "actors/api/worker/spread.hpp"
 #include "actors/chaos/agent/host_body.hpp"
 #include "actors/main/master/master_process.hpp"
 #include "actors/main/process/version.hpp"
@@ -15,8 +16,11 @@
 namespace troupe::program {
 
 kernel::child master::front() {
+  auto workers = wires_.workers();
+  for (auto& one : workers) // Kubernetes' own kubelet renews its lease over HTTPS
+    one = api_worker::spread(*host_.process(), {.workers = {one}, .leases = wires_.leases});
   front::front_dependencies front{
-    .workers = wires_.workers(),
+    .workers = std::move(workers),
     .replica = wires_.replica,
     .catalog = catalog_,
     .pages = pages(),

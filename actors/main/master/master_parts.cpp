@@ -1,8 +1,13 @@
 #include "actors/main/master/master_parts.hpp"
 
 #include "actors/api/aggregation/aggregator.hpp"
+#include "actors/api/worker/spread.hpp"
 #include "actors/api/worker/worker.hpp"
 #include "actors/client/types.hpp"
+#include "actors/kernel/actor.hpp"
+#include "actors/kernel/router.hpp"
+#include "actors/kernel/threads.hpp"
+#include "actors/kernel/urgency.hpp"
 #include "actors/storage/etcd/replica.hpp"
 #include "actors/storage/hub.hpp"
 
@@ -12,7 +17,21 @@
 namespace troupe::program {
 namespace {
 
-constexpr std::size_t api_workers = 2;
+/// One thread is left to the controllers, the scheduler and the front.
+std::size_t api_workers(const kernel::process& of) {
+  return std::clamp<std::size_t>(kernel::threads_of(of) - 1, 2, 8);
+}
+
+/// `to`, and with each message of type M for it the note of who leads is brought up to date.
+template <class M, class Handle>
+Handle noting_leadership(const kernel::process& in, const master_wires& wires, Handle to) {
+  return kernel::make_router<Handle>(
+    in, [to, note = wires.leadership.handle()](const caf::mailbox_element& m) {
+      if (kernel::content_as<M>(m) != nullptr)
+        kernel::tell(note, look_up{});
+      return to;
+    });
+}
 
 /// Sorted addresses of the masters that this one is linked with, and its own.
 std::vector<std::string> ready_masters(const std::string& own, const masters_board& masters,
@@ -79,8 +98,9 @@ kernel::child replica_child(const kernel::process_ptr& process, kernel::links& l
   d.store = std::move(with.store);
   d.writer = with.writer;
   d.reader = with.reader;
-  d.hub = caf::actor_cast<storage::hub_feed_actor>(wires.hub.slot().address());
-  d.scope = wires.scope;
+  d.hub = noting_leadership<storage::leader_changed>(
+    *process, wires, caf::actor_cast<storage::hub_feed_actor>(wires.hub.slot().address()));
+  d.scope = noting_leadership<kernel::leading>(*process, wires, wires.scope.handle());
   d.peer = [own = set.name, &links](member_id, const std::string& address) {
     return peer(own, links, address);
   };
@@ -90,9 +110,10 @@ kernel::child replica_child(const kernel::process_ptr& process, kernel::links& l
     if (auto at = endpoint_of(moved.empty() ? address.substr(name.size() + 1) : moved))
       links.call({name, kernel::role::master}, *at);
   };
-  d.members = [board = with.masters, port = set.api_port](const raft::configuration& members,
-                                                          log_index since) {
+  d.members = [board = with.masters, port = set.api_port, note = wires.leadership.handle()](
+                const raft::configuration& members, log_index since) {
     note_members(members, since, *board, port);
+    kernel::tell(note, look_up{}); // the leader may have a name now
   };
   d.removed = with.removed;
   d.trim = with.trim;
@@ -173,7 +194,8 @@ kernel::tree api_tree(const master_wires& wires, const master_dependencies& with
   api.clients = with.clients;
   api.aggregated = with.aggregated;
   api.proxies = {set.proxy_names, set.proxy_user, set.proxy_groups, set.proxy_extra};
-  api.seats = (set.max_requests + set.max_mutating) / static_cast<std::uint32_t>(api_workers);
+  const auto seats = set.max_requests + set.max_mutating;
+  api.seats = seats / static_cast<std::uint32_t>(wires.api.size());
   api.elsewhere = {"/metrics", "/troupe/"};
   api.set.service_cidr = set.net.service_cidr;
   api.set.pod_cidr = set.net.pod_cidr;
@@ -201,6 +223,12 @@ kernel::tree api_tree(const master_wires& wires, const master_dependencies& with
       {.name = "worker-" + std::to_string(i),
        .spawn = [api](const kernel::place& at) { return api_worker::spawn_api(at, api); },
        .slot = wires.api[i].slot()});
+  api.for_leases = true;
+  api.seats = seats;
+  out.children.push_back(
+    {.name = "leases",
+     .spawn = [api](const kernel::place& at) { return api_worker::spawn_api(at, api); },
+     .slot = wires.leases.slot()});
   if (with.clients && with.aggregated) {
     aggregation::aggregator_dependencies d{wires.replica, wires.hub,       wires.api.front(),
                                            with.clients,  with.aggregated, api.proxies};
@@ -232,8 +260,9 @@ account_tokens::make_token account_token_maker(const authn::token_authority_ptr&
 } // namespace
 
 master_wires::master_wires(const kernel::process_ptr& p)
-    : replica(p), hub(p), raw(p), raw_watch(p), scope(p), masters(p), issuer(p) {
-  for (std::size_t i = 0; i < api_workers; ++i)
+    : replica(p), hub(p), raw(p), raw_watch(p), scope(p), masters(p), issuer(p), leases(p)
+    , leadership(p) {
+  for (std::size_t i = 0; i < api_workers(*p); ++i)
     api.emplace_back(p);
 }
 
@@ -256,7 +285,10 @@ kernel::tree master_tree(const kernel::process_ptr& process, kernel::links& link
   kernel::tree out;
   out.children = {
     {.name = "hub",
-     .spawn = [hub](const kernel::place& at) { return storage::spawn_watch_hub(at, hub).hub; },
+     .spawn =
+       [hub](const kernel::place& at) {
+         return kernel::put_first(storage::spawn_watch_hub(at, hub).hub);
+       },
      .slot = wires.hub.slot()},
     with.etcd ? etcd_child(links, wires, with) : replica_child(process, links, wires, with),
     {.name = "raw",
@@ -275,13 +307,14 @@ kernel::tree master_tree(const kernel::process_ptr& process, kernel::links& link
      .spawn = [board = with.masters](const kernel::place& at) { return spawn_masters(at, board); },
      .slot = wires.masters.slot()},
     {.name = "api", .spawn = kernel::subtree(api_tree(wires, with))},
-    {.name = "leadership",
-     .spawn = [replica = wires.replica.handle(), note = with.leadership](
-                const kernel::place& at) { return spawn_leadership_note(at, replica, note); }},
   };
   control_plane_dependencies plane{
     .settings = with.settings,
     .api = wires.workers(),
+    .leases = wires.leases,
+    .replica = wires.replica,
+    .note = wires.leadership.slot(),
+    .note_every = with.etcd ? duration{100ms} : duration{2s}, // the built-in replica says when
     .catalog = with.catalog,
     .ca_pem = with.ca_pem,
     .leadership = with.leadership,
@@ -294,6 +327,12 @@ kernel::tree master_tree(const kernel::process_ptr& process, kernel::links& link
     .account_token = account_token_maker(with.tokens),
     .controllers = with.controllers,
     .schedules = with.schedules};
+  kernel::portal api{client::api_portal,
+                     api_worker::spread(*process, {.workers = wires.workers(),
+                                                   .watching = wires.api.size() / 2,
+                                                   .leases = wires.leases})};
+  client::accept_all(api);
+  links.offer(std::move(api));
   add_control_plane(out, process, links, plane, wires.scope.slot());
   return out;
 }
@@ -307,9 +346,6 @@ void offer_portals(kernel::links& links, const master_wires& wires) {
     .accept<storage::list_raw>({kernel::role::master});
   links.offer(std::move(raw));
   links.offer(storage::raw_watch_portal_of(wires.raw_watch.handle()));
-  kernel::portal api{client::api_portal, wires.api.front().handle()};
-  client::accept_all(api);
-  links.offer(std::move(api));
   kernel::portal masters{masters_portal, wires.masters.handle()};
   masters.accept<get_masters>({kernel::role::master, kernel::role::node});
   links.offer(std::move(masters));

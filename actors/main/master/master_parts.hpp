@@ -2,7 +2,7 @@
 // program adds files, sockets and HTTPS (master.cpp); the simulation adds its own world.
 //
 //   master_wires wires{process};
-//   auto tree = master_tree(process, links, wires, {...}); // offers the control plane's portals
+//   auto tree = master_tree(process, links, wires, {...}); // offers the API and the watcher
 //   offer_portals(links, wires);
 //   links.start(...);
 //   spawn_supervisor({.process = process}, tree);
@@ -51,7 +51,9 @@ struct master_wires {
   kernel::stable<kernel::scope_actor> scope;
   kernel::stable<masters_actor> masters;
   kernel::stable<api_worker::issuer_actor> issuer;
-  std::vector<kernel::stable<client::api_actor>> api;
+  std::vector<kernel::stable<client::api_actor>> api; // as many as the threads are worth
+  kernel::stable<client::api_actor> leases;           // the worker for the nodes' leases
+  kernel::stable<leadership_note_actor> leadership;
 
   std::vector<client::api_actor> workers() const;
 };

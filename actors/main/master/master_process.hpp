@@ -21,6 +21,7 @@
 #include "actors/main/master/members.hpp"
 #include "actors/main/master/renewal/keeper.hpp"
 #include "actors/main/master/status.hpp"
+#include "actors/main/process/cores.hpp"
 #include "actors/main/process/host_process.hpp"
 #include "actors/main/process/trace_of_all.hpp"
 #include "config/base/finding.hpp"
@@ -34,7 +35,7 @@ public:
       : with_(with)
       , secrets_(std::move(s))
       , host_({.who = {with.name, kernel::role::master},
-               .actor_threads = with.actor_threads,
+               .actor_threads = actor_threads_for(with.actor_threads, usable_cores()),
                .trace_bytes = with.trace_bytes,
                .trace = trace_options(with.data_dir, with.trace_retention, with.trace_size,
                                       with.store_reserve),

@@ -103,7 +103,7 @@ result<void> master::start_https() {
   OR_RETURN(auto tls, serving(secrets_.own.serving));
   http::server_settings s;
   s.listen = {{.address = with_.bind_address, .port = with_.api_port}};
-  s.threads = with_.io_threads;
+  s.threads = io_threads_for(with_.io_threads, usable_cores());
   s.proxy_ca = secrets_.proxy_ca;
   s.max_connections = with_.max_connections;
   // beside those that are served, the ones that wait their turn: their queues are what bounds them

@@ -10,6 +10,7 @@
 #include <iostream>
 #include <poll.h>
 #include <sys/eventfd.h>
+#include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <unistd.h>
 
@@ -17,6 +18,13 @@ namespace troupe::program {
 namespace {
 
 constexpr duration stop_within = 5s;
+
+/// Pings and Raft's heartbeats are sent on this thread: it gets a core before the busy ones do.
+/// Without the privilege it stays as it is.
+void favour_this_thread() {
+  auto self = static_cast<id_t>(gettid());
+  setpriority(PRIO_PROCESS, self, getpriority(PRIO_PROCESS, self) - 5);
+}
 
 int block_signals() {
   sigset_t wanted;
@@ -60,6 +68,7 @@ host_process::host_process(const host_options& o)
   });
   auto transport =
     seams_.transport({.credential = o.credential, .newest = o.newest, .ca_pem = o.ca_pem});
+  transport->after(0s, favour_this_thread);
   links_ = std::make_unique<kernel::links>(
     process_, link_types(), watched(std::move(transport), trouble_),
     kernel::link_settings{

@@ -2,6 +2,7 @@
 
 #include "actors/api/http/credentials.hpp"
 #include "actors/api/http/mapping.hpp"
+#include "actors/kernel/debug/vitals.hpp"
 #include "actors/main/process/slow_page.hpp"
 #include "actors/main/process/trace_page.hpp"
 
@@ -31,13 +32,16 @@ http::response json_answer(const json& tree, int code = 200) {
 
 json actors_of(const kernel::process& process) {
   json out = json::array();
-  for (const auto& a : process.actors())
+  for (const auto& a : kernel::vitals_of(process))
     out.push_back({{"path", a.path},
                    {"process", process.name()},
-                   {"incarnation", a.incarnation},
+                   {"incarnation", a.restarts + 1},
                    {"restarts", a.restarts},
-                   {"mailbox", a.mailbox},
+                   {"mailbox", a.waiting},
+                   {"behind_ms", a.behind / 1ms},
                    {"messages", a.messages},
+                   {"visited", a.spent.visited},
+                   {"parsed_bytes", a.spent.parsed},
                    {"last_death", a.last_death}});
   return out;
 }

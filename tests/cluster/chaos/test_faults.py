@@ -13,7 +13,6 @@ from tests.cluster.chaos.orders import PROCESSES, chaos_fixture  # noqa: F401
 from tests.harness import Client, until, within
 
 three_masters = pytest.mark.shape(masters=3, nodes=1)
-WORKERS = ("api/worker-0", "api/worker-1")
 
 
 def write(chaos, via, namespace, **more):
@@ -116,18 +115,21 @@ def test_messages_wait(chaos, kind, fields, least):
 
 
 @three_masters
-def test_dropped_and_duplicated_messages(chaos, namespace):
+def test_dropped_and_duplicated_messages(cluster, chaos, namespace):
+    workers = [a["path"] for a in cluster.status()["actors"]
+               if a["process"] == "master-2" and a["path"].startswith("api/worker-")]
+
     def count():
         maps = chaos.ask("master-1", "GET", f"/api/v1/namespaces/{namespace}/configmaps").ok()["items"]
         return sum(m["metadata"]["name"].startswith("w-") for m in maps)
     for kind, fields, code, made in (("drop-messages", {}, 503, 0), ("duplicate-messages", {}, 504, 1),
                                      ("duplicate-messages", {"type": "client.call"}, 201, 2)):
         before = count()
-        for worker in WORKERS:
+        for worker in workers:
             chaos.strike(kind, "master-2", "1m", actor=worker, percent=100, **fields).ok()
         assert write(chaos, "master-2", namespace)[0].status == code
         until(lambda: count() == before + made, 30, f"{made} more objects after {kind}")
-        assert [f["actor"] for f in chaos.heal()["healed"]] == list(WORKERS)
+        assert [f["actor"] for f in chaos.heal()["healed"]] == workers
 
 
 @three_masters

@@ -4,3 +4,5 @@ troupe_test(unit_actors_main PCH SOURCES layout_test.cpp trace_view_test.cpp joi
   USES actors_main actors_kernel_simulated)
 troupe_test(unit_actors_main_install SOURCES install_test.cpp USES actors_main_install)
 troupe_test(unit_main_address SOURCES address/choice_test.cpp address/election_test.cpp USES main_address)
+
+troupe_test(unit_main_figures SOURCES figures_test.cpp USES main_figures LINKS nlohmann_json::nlohmann_json)
