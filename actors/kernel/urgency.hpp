@@ -1,4 +1,4 @@
-// What keeps the cluster alive goes before other work (docs/adr/0042).
+// What keeps the cluster alive goes before other work (docs/adr/0043).
 //
 //   const kernel::urgently now;
 //   self->ask(api, renewal, 5s).then(...);
