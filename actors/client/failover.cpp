@@ -1,7 +1,6 @@
 #include "actors/client/failover.hpp"
 
 #include "actors/kernel/actor.hpp"
-
 #include "actors/kernel/urgency.hpp"
 
 #include <map>
@@ -9,7 +8,7 @@
 namespace troupe::client {
 namespace {
 
-constexpr std::size_t max_streams = 10'000; // remembered; the oldest is forgotten beyond
+constexpr std::size_t max_streams = 200'000; // remembered; beyond them any one is forgotten
 
 /// A master and its turn.
 struct chosen {
@@ -109,7 +108,9 @@ api_actor::behavior_type behave_failover(failover_pointer self, api_servers serv
         return to;
       }
       self->ask(whose->second.server, m, heartbeat + call_deadline)
-        .then([self, to, at = whose->second](result<events> r) mutable {
+        .then([self, to, at = whose->second, stream = m.stream](result<events> r) mutable {
+          if (r ? r->ended : r.error().reason == reason::gone)
+            self->state.streams.erase(stream);
           if (!r)
             move_on(self, at);
           to.answer(std::move(r));

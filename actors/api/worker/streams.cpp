@@ -193,7 +193,10 @@ void stop(pointer self, const stream_ptr& st, const failure& why) {
 
 void open_stream(pointer self, opened what, kernel::promise<client::watch_opened> to) {
   auto& s = self->state;
-  if (s.streams.size() >= s.with.max_streams)
+  // Nodes poll a ConfigMap or Secret whose watch is refused. They cannot do without their pods.
+  const bool dispensable = (what.plan.of->plural == "configmaps" || what.plan.of->plural == "secrets")
+                           && (what.plan.single || what.plan.fields.required("metadata.name"));
+  if (s.streams.size() >= s.with.max_streams - (dispensable ? s.with.max_streams / 5 : 0))
     return to.answer(failure{.reason = reason::too_many_requests,
                              .message = "too many open watches",
                              .causes = {},
