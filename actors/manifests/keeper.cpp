@@ -129,14 +129,6 @@ private:
     return why.reason == reason::invalid || why.reason == reason::bad_request;
   }
 
-  /// More people may read findings than Secrets, and a refusal may quote a value.
-  static std::string refusal_of(const object& one, const failure& why) {
-    if (one.kind == "Secret" && why.reason != reason::not_found)
-      return "refused as " + std::string{status_reason(why.reason)}
-             + " (`kubectl apply --server-side --dry-run=server` says why)";
-    return why.message;
-  }
-
   result<kinds> discover(const std::string& api_version) const {
     api::request what;
     what.verb = api::verb::document;

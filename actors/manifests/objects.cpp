@@ -1,6 +1,7 @@
 #include "actors/manifests/objects.hpp"
 
 #include "config/base/encoding.hpp"
+#include "config/base/without_values.hpp"
 #include "config/codec/yaml.hpp"
 #include "config/versions/manifest.hpp"
 
@@ -48,6 +49,7 @@ failure located(std::string said, const std::vector<std::size_t>& lines) {
   if (const auto value = said.find("Invalid value"); // more people may read findings than Secrets
       value != std::string::npos && said.find("Secret") < value)
     said = said.substr(0, value) + "it must be a string, and in `data` base64";
+  said = without_values(said);
   constexpr std::string_view numbered = "object ";
   if (said.starts_with(numbered)) {
     const auto number = std::strtoull(said.c_str() + numbered.size(), nullptr, 10);
@@ -171,6 +173,23 @@ std::vector<object*> pending(files& in) {
   }
   std::ranges::stable_sort(out, {}, [](const object* o) { return rank_of(*o); });
   return out;
+}
+
+std::string refusal_of(const object& one, const failure& why) {
+  constexpr auto more = " (`kubectl apply --server-side --dry-run=server` says why)";
+  const std::string_view said = why.message;
+  // Webhooks and policies may say anything, and of a Secret even a field may be a stray value.
+  const bool by_webhook = said.find("admission webhook") != std::string_view::npos;
+  if (why.reason == reason::not_found && !by_webhook)
+    return why.message;
+  if (one.kind != "Secret"
+      && (said.starts_with("failed to create typed patch object")
+          || (said.starts_with(one.kind)
+              && said.find(" is invalid: ") != std::string_view::npos))) {
+    const auto kept = without_values(said);
+    return kept == said ? kept : kept + more;
+  }
+  return "refused as " + std::string{status_reason(why.reason)} + more;
 }
 
 checkup::findings findings_of(const files& all) {

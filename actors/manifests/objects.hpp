@@ -34,6 +34,9 @@ using files = std::map<std::string, file>; // by path
 /// get a refusal, and are applied when the first goes.
 std::vector<object*> pending(files& in);
 
+/// The API's refusal, without the object's values: more people may read findings than the files.
+std::string refusal_of(const object& one, const failure& why);
+
 /// One for each file that is broken and for each object with a refusal.
 checkup::findings findings_of(const files& all);
 

@@ -80,26 +80,6 @@ converted convert(text bytes, text from) {
   return convert_units<char>(bytes, false);
 }
 
-/// It differs from Unicode only in the bytes 0x80 to 0x9f.
-std::string from_windows_1252(text bytes) {
-  constexpr std::u16string_view own = u"€\ufffd‚ƒ„…†‡ˆ‰Š‹Œ\ufffdŽ\ufffd\ufffd‘’“”•–—˜™š›œ\ufffdžŸ";
-  static_assert(own.size() == 32);
-  std::string out;
-  for (unsigned char byte : bytes)
-    append_utf8(out, byte >= 0x80 && byte < 0xa0 ? own[byte - 0x80] : byte);
-  return out;
-}
-
-/// The word around a byte, as the most widespread of the old encodings has it.
-std::string word_at(text bytes, std::size_t at) {
-  constexpr text ends = " \t\r\n\"'";
-  constexpr std::size_t longest = 40;
-  auto before = bytes.substr(0, at).find_last_of(ends);
-  auto start = before == bytes.npos ? 0 : before + 1;
-  auto word = bytes.substr(start, bytes.find_first_of(ends, at) - start);
-  return from_windows_1252(word.substr(0, longest));
-}
-
 } // namespace
 
 result<std::string> to_utf8(text bytes) {
@@ -114,9 +94,12 @@ result<std::string> to_utf8(text bytes) {
   if (from.name != text{"UTF-8"})
     return failure{.reason = reason::invalid,
                    .message = "line " + line + ": the text is not valid " + from.name};
+  const auto before = text{done.out}.substr(done.out.rfind('\n') + 1); // npos + 1 is 0
+  const auto column =
+    1 + std::ranges::count_if(before, [](unsigned char c) { return (c & 0xc0U) != 0x80U; });
   return failure{.reason = reason::invalid,
-                 .message = "line " + line + ": the text is not in UTF-8; read as Windows-1252 \""
-                            + word_at(body, done.read) + "\" stands there; save the file as UTF-8"};
+                 .message = "line " + line + ", column " + std::to_string(column)
+                            + ": the text is not in UTF-8; save the file as UTF-8"};
 }
 
 } // namespace troupe

@@ -10,7 +10,7 @@ namespace troupe {
 
 /// The text of a file in UTF-8, without a byte-order mark: of UTF-8, and of UTF-16 and UTF-32 with
 /// a mark or with the zeros that plain letters have there. Any other encoding cannot be told from
-/// its bytes: fails with invalid, naming the line and the word.
+/// its bytes: fails with invalid, naming the place. It quotes nothing: files hold secrets.
 result<std::string> to_utf8(std::string_view bytes);
 
 /// What `read` makes of the text of a file; a failure names the file.

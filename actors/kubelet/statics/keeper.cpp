@@ -5,6 +5,7 @@
 #include "actors/kubelet/statics/folder.hpp"
 #include "actors/kubelet/statics/mirror.hpp"
 #include "config/api/peek.hpp"
+#include "config/base/without_values.hpp"
 #include "config/pki/files.hpp"
 
 #include <iostream>
@@ -91,7 +92,8 @@ void ask_api(pointer self, const pod_name& name, api::request what,
       else if (one.tried == mirror_step::create && !one.mirror && http_code(why->reason) < 500
                && std::exchange(one.refusal, why->message) != why->message)
         complain(self, "FailedMirrorPod",
-                 "static pod " + name.second + " has no mirror pod yet: " + why->message);
+                 "static pod " + name.second + " has no mirror pod yet: "
+                   + without_values(why->message));
       tend_mirror(self, name);
     });
 }

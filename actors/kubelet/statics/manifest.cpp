@@ -5,6 +5,7 @@
 #include "actors/api/rules/rules.hpp"
 #include "config/base/dns_names.hpp"
 #include "config/base/encoding.hpp"
+#include "config/base/without_values.hpp"
 #include "config/codec/json.hpp"
 #include "config/codec/yaml.hpp"
 #include "config/pki/key.hpp"
@@ -18,7 +19,18 @@ const schema::resource& pod_kind() {
   return *kinds->find("", "v1", "pods");
 }
 
-failure refused(std::string why) { return {.reason = reason::invalid, .message = std::move(why)}; }
+/// It becomes an event.
+failure refused(std::string_view why) {
+  return {.reason = reason::invalid, .message = without_values(why)};
+}
+
+result<std::vector<json>> documents_in(std::string_view bytes) {
+  OR_RETURN(auto text, to_utf8(bytes));
+  auto out = codec::read_yaml_documents(text);
+  if (!out)
+    return refused(out.error().message);
+  return out;
+}
 
 result<void> none_of(const std::vector<cause>& faults) {
   if (faults.empty())
@@ -85,16 +97,14 @@ result<json> as_static(json pod, const std::string& node) {
 } // namespace
 
 result<json> read_manifest(std::string_view bytes, const std::string& node) {
-  OR_RETURN(auto text, to_utf8(bytes));
-  OR_RETURN(auto documents, codec::read_yaml_documents(text));
+  OR_RETURN(auto documents, documents_in(bytes));
   if (documents.size() != 1 || !is_a(documents.front(), "Pod"))
     return refused("it must hold one object, with apiVersion v1 and kind Pod");
   return as_static(documents.front(), node);
 }
 
 result<std::vector<json>> read_manifests(std::string_view bytes, const std::string& node) {
-  OR_RETURN(auto text, to_utf8(bytes));
-  OR_RETURN(auto documents, codec::read_yaml_documents(text));
+  OR_RETURN(auto documents, documents_in(bytes));
   std::vector<json> out;
   for (auto& document : documents) {
     auto of_pods = is_a(document, "PodList");

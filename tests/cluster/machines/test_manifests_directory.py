@@ -84,8 +84,15 @@ def test_files_are_applied_at_the_start_and_when_they_change(site):
     assert twice.endswith(f"it is defined before, in {DIR}/z.json, line 1")
     assert master.get("configmap", "good")
 
+    master.path(f"{DIR}/leak-1.yaml").write_bytes(b"apiVersion: v1\nkind: Secret\nstringData:\n  pw: CANARYgr\xfcn\n")
+    write("leak-2.yaml", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: l, labels: {pw: CANARY!}}\n")
+    until(lambda: len(found()) == 6, PATIENCE, "two more findings")
+    latin, label = sorted(one for one in found() if "/leak-" in one)
+    assert "line 4, column 15" in latin and "metadata.labels: Invalid value" in label
+    assert "CANARY" not in latin + label + master.log("master") + master.kubectl("get", "events", "-o", "json")
+
     master.kubectl("create", "namespace", "later")
-    master.sh(f"cd {DIR}; rm broken.yaml typo.yaml z.json a.yaml skipped.yaml.skip")
+    master.sh(f"cd {DIR}; rm leak-* broken.yaml typo.yaml z.json a.yaml skipped.yaml.skip")
     until(lambda: found() == [] and master.get("configmap", "ignored-0"), PATIENCE, "all is applied")
     assert master.get("-n", "later", "configmap", "later")
     assert data("listed") == {"twice": "yes", "mine": "stays"}

@@ -112,6 +112,32 @@ TEST_CASE("manifests: objects with their lines, or the line of the mistake") {
   }
 }
 
+TEST_CASE("manifests: no finding quotes a value") {
+  const std::string secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\n";
+  for (const auto& text : std::vector<std::string>{
+         secret + "stringData: {pw: CANARYgr\xfcn}", secret + "stringData: {pw: *CANARY}",
+         secret + "stringData: {pw: \"CANARY\\q\"}", secret + "data: {pw: CANARY!}",
+         "%YAML CANARY\n---\n" + secret, R"({"stringData": {"pw": "CANARY\q"}})",
+         "apiVersion: v1\nkind: ConfigMap\nbinaryData: {pw: CANARY!}"}) {
+    const auto read = manifests::objects_in(text);
+    REQUIRE(!read);
+    const auto& said = read.error().message;
+    CHECK_MESSAGE(said.find("CANARY") == std::string::npos, said);
+    CHECK_MESSAGE(said.find("line ") != std::string::npos, said);
+  }
+  const std::vector<std::pair<std::string, std::string>> refusals{
+    {R"(Pod "a" is invalid: [spec.x: Invalid value: "CANARY": no, spec.y: Not found: "CANARY"])",
+     R"(Pod "a" is invalid: [spec.x: Invalid value ()"},
+    {R"(Pod "a" is invalid: spec: Forbidden: CANARY)", R"(Pod "a" is invalid: spec: Forbidden ()"},
+    {R"(admission webhook "w" denied the request: CANARY)", "refused as Invalid ("}};
+  for (const auto& [message, start] : refusals) {
+    const auto said =
+      manifests::refusal_of({"v1", "Pod", {}, "a", {}}, {.reason = reason::invalid, .message = message});
+    CHECK_MESSAGE(said.starts_with(start), said);
+    CHECK(said.find("CANARY") == std::string::npos);
+  }
+}
+
 TEST_CASE("bundle: values and credentials leave free text, names stay") {
   bundle::redactor r;
   auto pod = nlohmann::json::parse(R"({"metadata": {"name": "postgres"}, "spec": {"env": [

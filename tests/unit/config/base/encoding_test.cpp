@@ -30,12 +30,10 @@ const row rows[] = {
   {"UTF-32 with a mark", "\xff\xfe\0\0a\0\0\0"sv, "a", ""},
   {"lines of an old Mac", "a: 1\rb: 2\r"sv, "a: 1\nb: 2\n", ""},
   {"lines of Windows stay", "a: 1\r\nb: 2"sv, "a: 1\r\nb: 2", ""},
-  {"Windows-1252 is named, with its line and word", "a: 1\nb: my caf\xe9 \n"sv, "",
-   "line 2: the text is not in UTF-8; read as Windows-1252 \"caf\xc3\xa9\" stands there; save the "
-   "file as UTF-8"},
-  {"the quotes of Windows-1252", "a: \x93x\x94"sv, "",
-   "line 1: the text is not in UTF-8; read as Windows-1252 \"“x”\" stands there; save the file as "
-   "UTF-8"},
+  {"Windows-1252 is located, not quoted", "a: 1\nb: my caf\xe9 \n"sv, "",
+   "line 2, column 10: the text is not in UTF-8; save the file as UTF-8"},
+  {"columns count characters", "\xc3\xa9: \x93x\x94"sv, "",
+   "line 1, column 4: the text is not in UTF-8; save the file as UTF-8"},
   {"a pair of surrogates", "\xfe\xff\xd8\x3d\xde\0"sv, "\xf0\x9f\x98\x80", ""},
   {"a surrogate alone", "\xfe\xff\xd8\x3d\0x"sv, "", "line 1: the text is not valid UTF-16BE"},
   {"beyond Unicode", "\0\0\xfe\xff\0\x11\0\0"sv, "", "line 1: the text is not valid UTF-32BE"},

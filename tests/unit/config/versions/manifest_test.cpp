@@ -108,7 +108,7 @@ TEST_CASE("manifest: what cannot be read is refused in one line that says what i
   CHECK(refusal(config_map("a") + "\n{\"a\": 1,\n \"b\" 2}")
         == "the body is not valid JSON: line 3, column 6: unexpected number literal; expected ':'");
   CHECK(refusal("apiVersion: v1\nkind: [").find("line 2") != std::string::npos);
-  CHECK(refusal("kind: Caf\xe9").find("line 1: the text is not in UTF-8") == 0);
+  CHECK(refusal("kind: Caf\xe9").find("line 1, column 10: the text is not in UTF-8") == 0);
   CHECK(refusal(config_map("a") + "{}") == "object 2: it does not say its apiVersion and kind");
   CHECK(refusal(R"({"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"web"},
                     "spec":{"replicas":"three"}})")

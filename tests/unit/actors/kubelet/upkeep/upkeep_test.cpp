@@ -36,7 +36,9 @@ TEST_CASE("static pod: what is wrong is named") {
     {"{apiVersion: v1, kind: Pod}", "metadata.name"},
     {"{apiVersion: v1, kind: Pod, metadata: {name: a}}", "spec.containers"},
     {manifest("tolerations: 3"), "spec.tolerations"},
-    {manifest("restartPolicy: Often"), "spec.restartPolicy"},
+    {manifest("restartPolicy: CANARY"), "spec.restartPolicy: Unsupported value"},
+    {manifest("hostname: *CANARY"), "line 6, column"},
+    {manifest("hostname: CANARY\xfc"), "line 6, column 19"},
     {manifest("serviceAccountName: s"), "a ServiceAccount"},
     {manifest("imagePullSecrets: [{name: s}]"), "a Secret"},
     {manifest("volumes: [{name: v, configMap: {name: m}}]"), "a ConfigMap"},
@@ -47,6 +49,7 @@ TEST_CASE("static pod: what is wrong is named") {
     auto read = read_manifest(row.first, "n");
     REQUIRE(!read);
     CHECK_MESSAGE(read.error().message.find(row.second) != std::string::npos, read.error().message);
+    CHECK(read.error().message.find("CANARY") == std::string::npos);
   }
 }
 
