@@ -3,6 +3,7 @@
 #include "actors/main/install/parts.hpp"
 #include "actors/main/process/output.hpp"
 #include "actors/main/subcommands.hpp"
+#include "config/base/nearest.hpp"
 #include "netd/dns/apart.hpp"
 #include "runtime/host/memory.hpp"
 
@@ -28,22 +29,28 @@ namespace {
 
 /// Commands that make something in the data directory, or choose it themselves. All others work on
 /// a cluster that is there, and look for it.
-constexpr std::array<std::string_view, 9> own_directory{
-  "up", "down", "master", "node", "preflight", "bench", "reset", "snapshot restore", "convert"};
+constexpr std::array<std::string_view, 15> own_directory{
+  "up",      "down", "master", "node",  "preflight", "bench",   "reset", "snapshot restore",
+  "convert", "init", "join",   "start", "stop",      "restart", "run"};
 
-/// `run` on this machine's installed master or node, where ~/.troupe holds no cluster.
-command on_nearest(command run) {
-  return [run = std::move(run)](common_options common) -> result<int> {
+/// `run` on this machine's installed master or node, where ~/.troupe holds no cluster; with `both`,
+/// on the directory that holds the two.
+command on_nearest(command run, bool both) {
+  return [run = std::move(run), both](common_options common) -> result<int> {
     if (common.named)
       return run(common);
     common.data_dir = install::nearest_data_dir(common.data_dir);
+    if (both && common.data_dir == install::installed(install::role::master).dir)
+      return run({.data_dir = install::data_root});
     auto done = run(common);
-    const auto hint = install::hint_for(common.data_dir);
-    if (done || hint.empty()
-        || done.error().message.find(common.data_dir + "/") == std::string::npos
-        || done.error().reason != reason::not_found)
+    if (done)
       return done;
-    return failure{.reason = reason::not_found, .message = done.error().message + "; " + hint};
+    auto why = std::move(done).error();
+    if (const auto hint = install::hint_for(common.data_dir);
+        !hint.empty() && why.message.find(common.data_dir) != std::string::npos
+        && (why.reason == reason::not_found || why.reason == reason::bad_request))
+      why.message += "; " + hint;
+    return why;
   };
 }
 
@@ -66,9 +73,32 @@ void add_subcommands(CLI::App& app, command& chosen) {
     }
     options line{*sub};
     const bool looks = std::ranges::count(own_directory, name) == 0;
-    sub->callback(
-      [&chosen, looks, run = row.read(line)] { chosen = looks ? on_nearest(run) : run; });
+    const bool both = name.starts_with("certificates ");
+    sub->callback([&chosen, looks, both, run = row.read(line)] {
+      chosen = looks ? on_nearest(run, both) : run;
+    });
   }
+}
+
+/// After a failed parse: the complaint about a word that stands where a command must. Empty: none.
+std::string unknown_command(const CLI::App& app) {
+  const auto* at = &app;
+  std::string above;
+  while (!at->get_subcommands().empty()) {
+    at = at->get_subcommands().front();
+    above += at->get_name() + " ";
+  }
+  const auto left = app.remaining(true);
+  if (at->get_require_subcommand_min() == 0 || left.empty() || left.front().starts_with('-'))
+    return {};
+  std::vector<std::string_view> known;
+  for (const auto& row : subcommands)
+    if (const std::string_view name{row.name}; name.starts_with(above) && *row.help != 0)
+      known.push_back(name.substr(above.size()));
+  const std::string near{nearest(left.front(), known)};
+  return "unknown command \"" + above + left.front() + "\""
+         + (near.empty() ? "; `troupe " + above + "--help` lists them"
+                         : ", did you mean \"" + above + near + "\"?");
 }
 
 int exit_code_of(const result<int>& done) {
@@ -110,6 +140,8 @@ int run(int argc, char** argv) {
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& e) {
+    if (const auto unknown = unknown_command(app); e.get_exit_code() != 0 && !unknown.empty())
+      return exit_code_of(failure{.reason = reason::bad_request, .message = unknown});
     std::stringstream usage; // its lines are the program's own
     auto code = app.exit(e, std::cout, usage);
     for (std::string line; std::getline(usage, line);)

@@ -238,10 +238,10 @@ findings check_disk(const needs& wanted, const facts& seen) {
   const auto& dir = wanted.data_dir;
   if (disk.error != 0)
     return {fail(dir + " cannot be written: " + error_text(disk.error),
-                 "take a --data-dir that this user may write to")};
+                 "let this user write there")};
   const auto room = dir + " has " + std::to_string(disk.free_bytes / mebibyte) + " MiB free";
-  const std::string make_room = "remove files, or take a --data-dir on a larger disk";
-  const std::string move = "take a --data-dir on a local SSD with ext4 or XFS";
+  const std::string make_room = "remove files, or put " + dir + " on a larger disk";
+  const std::string move = "put " + dir + " on a local SSD with ext4 or XFS";
   findings out;
   if (disk.free_bytes < least_room)
     out.push_back(fail(room, make_room));

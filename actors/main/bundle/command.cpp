@@ -5,6 +5,7 @@
 #include "actors/main/upkeep/new_file.hpp"
 #include "config/api/object.hpp"
 #include "config/base/printable.hpp"
+#include "config/settings/values.hpp"
 
 #include <iostream>
 
@@ -14,10 +15,22 @@ namespace {
 struct bundle_options {
   std::string file;
   std::string kubeconfig;
-  std::uint32_t seconds = 60;
+  std::string timeout = "60s";
 };
 
+result<std::chrono::seconds> bundle_timeout(const std::string& given) {
+  const bool bare = given.find_first_not_of("0123456789") == std::string::npos;
+  duration out{};
+  if (!settings::read(&out, settings::written_text(bare ? given + "s" : given)) || out < 1s
+      || out > 1h)
+    return failure{.reason = reason::bad_request,
+                   .message = "read --timeout '" + given
+                              + "': it must be like 20, 20s or 5m, from 1s to 1h"};
+  return std::chrono::ceil<std::chrono::seconds>(out);
+}
+
 result<int> write_bundle(const common_options& common, const bundle_options& o) {
+  OR_RETURN(const auto timeout, bundle_timeout(o.timeout));
   const instant now = std::chrono::system_clock::now();
   auto stamp = api::format_time(now);
   std::erase_if(stamp, [](char c) { return c == ':' || c == '-'; });
@@ -34,7 +47,7 @@ result<int> write_bundle(const common_options& common, const bundle_options& o) 
   const auto part = file + "." + std::to_string(getpid()) + ".part";
   CHECK_RETURN(upkeep::new_file(file, part).open());
 
-  bundle::contents all{std::chrono::seconds{o.seconds}};
+  bundle::contents all{timeout};
   all.add_plain("version.txt",
                 "troupe " + server_version() + "\ngathered " + api::format_time(now) + "\n");
   auto here = bundle::gather_machine(common.data_dir, all);
@@ -59,8 +72,7 @@ command support_bundle_command(options& line) {
   line.add("file", o->file, "a new file (default troupe-support-TIME.tar.gz)");
   line.add("--kubeconfig", o->kubeconfig,
            "on a node: an administrator's, to get all of the cluster");
-  line.add("--timeout", o->seconds, "seconds after which nothing more is asked (default 60)")
-    .within(1, 3600);
+  line.add("--timeout", o->timeout, "after which nothing more is asked, as 20s or 5m (60s)");
   return [o](const common_options& common) { return write_bundle(common, *o); };
 }
 

@@ -17,7 +17,54 @@ namespace troupe::program {
 
 using nlohmann::json;
 
+namespace {
+
+/// What a master's status says of a lost majority; empty: it reaches one.
+std::string lost_majority(const json& told) {
+  const auto own = told.value("name", "");
+  const auto leader = told.value("leader", "");
+  const auto links = told.value("links", json::array());
+  std::size_t voters = 0;
+  std::size_t reached = 0;
+  std::string silent;
+  for (const auto& m : told.value("masters", json::array())) {
+    const auto name = m.value("name", "");
+    const bool heard = name == own || std::ranges::any_of(links, [&](const json& link) {
+      return link.value("peer", "") == name && link.value("up", false);
+    });
+    if (heard && name == leader)
+      return {};
+    if (!m.value("voter", false))
+      continue;
+    ++voters;
+    if (heard)
+      ++reached;
+    else
+      silent += (silent.empty() ? "" : ", ") + name + " (" + m.value("address", "") + ")";
+  }
+  if (silent.empty() || 2 * reached > voters)
+    return {};
+  return "there is no majority: the master " + own + " reaches " + std::to_string(reached) + " of "
+         + std::to_string(voters) + " voters. Unreachable: " + silent
+         + ". Start them, or fix the network; if they are lost for good, stop this master and run "
+           "`troupe member recover`";
+}
+
+} // namespace
+
 result<cluster_client> cluster_client::open(const common_options& common) {
+  OR_RETURN(auto out, open_masters(common));
+  CHECK_RETURN(out.check_majority());
+  return out;
+}
+
+result<void> cluster_client::check_majority() const {
+  if (no_majority_.empty())
+    return {};
+  return failure{.reason = reason::unavailable, .message = no_majority_};
+}
+
+result<cluster_client> cluster_client::open_masters(const common_options& common) {
   cluster_client out;
   auto started_here = up::load_state(common.data_dir + "/up.json");
   if (!started_here && !join::is_member(common.data_dir))
@@ -27,7 +74,7 @@ result<cluster_client> cluster_client::open(const common_options& common) {
   if (started_here)
     out.state_ = std::move(*started_here);
   else
-    CHECK_RETURN(out.discover());
+    CHECK_RETURN(out.discover(common.data_dir));
   return out;
 }
 
@@ -52,8 +99,23 @@ result<void> cluster_client::reach(const kubeconfig::access& as) {
   return {};
 }
 
-result<void> cluster_client::discover() {
-  OR_RETURN(auto told, ask(host_, port_, "GET", "/troupe/status", 2s));
+result<void> cluster_client::discover(const std::string& data_dir) {
+  auto status = api("/troupe/status");
+  if (!status && http_code(status.error().reason) >= 500) { // nobody may hold a virtual IP
+    const auto own = join::own_settings<settings::master>({.data_dir = data_dir});
+    if (!own)
+      return std::move(status).error();
+    const auto& bound = own->bind_address;
+    host_ = bound == "0.0.0.0" ? "127.0.0.1" : bound == "::" ? "::1" : bound;
+    port_ = own->api_port;
+    server_name_ = "kubernetes"; // in every master's certificate
+    stand_in_ = "https://" + (host_.find(':') == std::string::npos ? host_ : "[" + host_ + "]")
+                + ":" + std::to_string(port_);
+    clients_.clear();
+    if (auto here = api("/troupe/status"))
+      status = std::move(here);
+  }
+  OR_RETURN(const auto told, std::move(status));
   state_.pid = up::elsewhere;
   for (const auto& m : told.value("masters", json::array()))
     state_.processes.push_back({.name = m.value("name", ""),
@@ -61,8 +123,12 @@ result<void> cluster_client::discover() {
                                 .pid = up::elsewhere,
                                 .address = host_of(m.value("address", "")),
                                 .port = told.value("api_port", std::uint16_t{6443})});
-  OR_RETURN(auto nodes, api("/api/v1/nodes"));
-  for (const auto& n : nodes.value("items", json::array())) {
+  auto nodes = api("/api/v1/nodes");
+  if (!nodes || !stand_in_.empty())
+    no_majority_ = lost_majority(told);
+  if (!nodes)
+    return no_majority_.empty() ? result<void>{nodes.error()} : result<void>{};
+  for (const auto& n : nodes->value("items", json::array())) {
     auto name = n.at("metadata").value("name", "");
     up::process_state p{
       .name = process_of_node(name, find(name) != nullptr),

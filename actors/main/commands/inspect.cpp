@@ -75,7 +75,7 @@ json gather(cluster_client& cluster) {
               {"nodes", json::array()},
               {"actors", json::array()},
               {"balancers", json::array()}};
-  auto nodes = nodes_by_name(cluster);
+  auto nodes = cluster.check_majority() ? nodes_by_name(cluster) : std::map<std::string, json>{};
   for (const auto& p : cluster.state().processes) {
     if (p.kind == "balancer") {
       out["balancers"].push_back({{"name", p.name},
@@ -154,7 +154,7 @@ void print(const json& all) {
 }
 
 result<int> run_status(const common_options& common, bool as_json) {
-  OR_RETURN(auto cluster, cluster_client::open(common));
+  OR_RETURN(auto cluster, cluster_client::open_masters(common));
   if (cluster.state().pid == 0)
     return failure{.reason = reason::unavailable,
                    .message =
@@ -164,6 +164,7 @@ result<int> run_status(const common_options& common, bool as_json) {
     std::cout << all.dump(2) << std::endl;
   else
     print(all);
+  CHECK_RETURN(cluster.check_majority());
   return 0;
 }
 

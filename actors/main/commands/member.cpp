@@ -69,7 +69,8 @@ void print_members(const json& all) {
     const auto& silent = m.at("last_contact_ms");
     std::cout << std::setw(20) << m.value("name", "") << std::setw(24) << m.value("address", "")
               << std::setw(9) << m.value("role", "") << std::setw(14)
-              << (silent.is_null() ? "never" : std::to_string(silent.get<std::int64_t>()) + " ms")
+              << (silent.is_null() ? "not heard"
+                                   : std::to_string(silent.get<std::int64_t>()) + " ms")
               << m.value("index", std::uint64_t{0}) << "\n";
   }
   if (all.value("leader", "").empty())
@@ -77,12 +78,16 @@ void print_members(const json& all) {
 }
 
 result<int> list_members(const common_options& common, bool as_json) {
-  OR_RETURN(auto cluster, cluster_client::open(common));
-  OR_RETURN(auto all, ask_masters(cluster, "GET", "/troupe/members", 5s, false));
-  if (as_json)
-    std::cout << all.dump(2) << std::endl;
-  else
-    print_members(all);
+  OR_RETURN(auto cluster, cluster_client::open_masters(common));
+  const auto majority = cluster.check_majority();
+  const auto all = majority ? ask_masters(cluster, "GET", "/troupe/members", 5s, false)
+                            : cluster.api("/troupe/members", 5s);
+  if (all && as_json)
+    std::cout << all->dump(2) << std::endl;
+  else if (all)
+    print_members(*all);
+  if (!majority || !all)
+    return majority ? all.error() : majority.error();
   return 0;
 }
 

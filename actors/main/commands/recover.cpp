@@ -1,6 +1,7 @@
 // member recover: one master is left, and the cluster goes on from what it has.
 #include "actors/storage/recover.hpp"
 
+#include "actors/main/commands/start_line.hpp"
 #include "actors/main/join/enter.hpp"
 #include "actors/main/program.hpp"
 #include "config/pki/key.hpp"
@@ -46,7 +47,7 @@ void print(const settings::master& with, const storage::survivor& s, bool done) 
     std::cout << "           never start one of them with its old data again: they may hold what "
                  "is lost here, and with it\n           another cluster of the same name; empty "
                  "their data directories, then they may join\n";
-  std::cout << (done ? "start it: troupe --data-dir " + with.data_dir + " master"
+  std::cout << (done ? "start it: " + start_line(with.data_dir)
                      : std::string{"nothing is changed yet; with --yes it is done"})
             << std::endl;
 }

@@ -1,6 +1,7 @@
 // snapshot save and restore: the whole store in a file, and a new cluster from it.
 #include "actors/main/commands/cluster.hpp"
 #include "actors/main/commands/settings.hpp"
+#include "actors/main/commands/start_line.hpp"
 #include "actors/main/commands/up_down.hpp"
 #include "actors/main/join/enter.hpp"
 #include "actors/main/join/fitness.hpp"
@@ -133,7 +134,7 @@ result<int> restore_first_master(const common_options& common, const restore_opt
   OR_RETURN(auto with, join::found(enters, {.secrets = std::move(secrets),
                                             .fill = fill,
                                             .ranges = ranges_of_snapshot(o.file)}));
-  print_restored(done, "troupe --data-dir " + with.data_dir + " master");
+  print_restored(done, start_line(with.data_dir));
   return 0;
 }
 

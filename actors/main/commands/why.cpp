@@ -1,5 +1,6 @@
 // why: reads what the API tells the caller about an object, and explains it (actors/why).
 #include "actors/api/http/client.hpp"
+#include "actors/main/commands/cluster.hpp"
 #include "actors/main/commands/own_access.hpp"
 #include "actors/main/program.hpp"
 #include "actors/why/inquire.hpp"
@@ -54,6 +55,14 @@ private:
   std::string token_;
 };
 
+/// This machine's view of the cluster, if `as` is for the same one.
+result<cluster_client> own_masters(const common_options& common, const kubeconfig::access& as) {
+  OR_RETURN(const auto own, kubeconfig::load(common.data_dir + "/kubeconfig"));
+  if (own.server != as.server)
+    return failure{.message = "another cluster"};
+  return cluster_client::open_masters(common);
+}
+
 result<int> run_why(const common_options& common, const why_options& o) {
   OR_RETURN(auto as, own_access(common, o.kubeconfig, o.context));
   OR_RETURN(auto api, reader::open(as));
@@ -61,6 +70,18 @@ result<int> run_why(const common_options& common, const why_options& o) {
                  std::size_t /*most_bytes*/) -> result<why::fetched> {
     auto answered = api.ask(target, accept);
     auto broke = [&] { return !answered && answered.error().reason != reason::too_large; };
+    if (broke() || (answered && answered->http_code >= 500)) {
+      if (const auto here = own_masters(common, as)) {
+        if (!target.starts_with("/troupe/")) // a master serves these alone
+          CHECK_RETURN(here->check_majority());
+        if (!here->stand_in().empty()) {
+          auto local = as;
+          local.server = here->stand_in();
+          local.server_name = "kubernetes"; // in every master's certificate
+          OR_RETURN(api, reader::open(local));
+        }
+      }
+    }
     for (int again = 0; broke() && again < 2; ++again) // a master died: the next one answers
       answered = api.ask(target, accept);
     if (!broke())

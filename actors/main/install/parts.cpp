@@ -18,6 +18,11 @@ namespace fs = std::filesystem;
 
 constexpr duration killed_within = 30s;
 
+bool holds_cluster(const std::string& dir) {
+  const part there{role::master, dir};
+  return there.is_member() || there.has("up.json") || there.has("kubeconfig");
+}
+
 std::string proc_of(pid_t pid) { return "/proc/" + std::to_string(pid); }
 
 /// The subcommand and --data-dir of `troupe [--data-dir DIR] WORD ...`.
@@ -64,8 +69,7 @@ std::vector<part> installed_members() {
 }
 
 std::string nearest_data_dir(const std::string& usual) {
-  const part there{role::master, usual};
-  if (there.is_member() || there.has("up.json") || there.has("kubeconfig"))
+  if (holds_cluster(usual))
     return usual;
   const auto all = installed_members();
   return all.empty() ? usual : all.front().dir;
@@ -74,10 +78,14 @@ std::string nearest_data_dir(const std::string& usual) {
 std::string hint_for(const std::string& dir) {
   if (dir == installed(role::node).dir)
     return "this machine is only a node, and has no administrator's kubeconfig: run this on a "
-           "master";
+           "master. The node's own findings are in its log: `journalctl -u troupe-node`, or "
+           + std::string{log_root} + "/node.log";
+  if (holds_cluster(dir))
+    return {};
   if (access(data_root, X_OK) != 0 && errno == EACCES)
     return std::string{"if you mean the cluster in "} + data_root + ", run this as root";
-  return {};
+  return "`troupe init` or `troupe join` sets up this machine, and `troupe up` starts a cluster to "
+         "try things on";
 }
 
 result<void> need_root(const std::string& deed) {

@@ -65,6 +65,16 @@ result<void> check_replaceable(const part& p) {
   return {};
 }
 
+/// Nothing is stopped that could not start again.
+template <class T> result<void> check_restartable(const part& p) {
+  const auto with = settings_in<T>(p);
+  if (with)
+    return {};
+  return failure{.reason = reason::invalid,
+                 .message = "nothing was restarted, because the " + p.word()
+                            + " could not start again: " + with.error().message};
+}
+
 result<void> master_serves(const part& p) {
   OR_RETURN(auto with, settings_in<settings::master>(p));
   OR_RETURN(auto api, api_of(with));
@@ -111,8 +121,7 @@ failure not_serving(const part& p, const std::string& why) {
           .message = "the " + p.word() + " does not serve: " + why + ". Its log ("
                      + (has_systemd() ? "journalctl -u " + unit_name(p.is) : log_of(p.is))
                      + ") ends with:\n" + tail + "\nIts settings are in " + p.dir
-                     + "/config.yaml. Fix the cause and repeat this command, or begin anew after "
-                       "`troupe reset`"};
+                     + "/config.yaml. Fix the cause and repeat this command"};
 }
 
 result<std::vector<part>> members_here(const program::common_options& common,
@@ -132,8 +141,12 @@ result<std::vector<part>> members_here(const program::common_options& common,
 
 result<int> start_members(const std::vector<part>& all, bool anew) {
   OR_RETURN(const auto lock, lock_machine());
-  for (const auto& p : all)
+  for (const auto& p : all) {
+    if (anew)
+      CHECK_RETURN(p.is == role::master ? check_restartable<settings::master>(p)
+                                        : check_restartable<settings::node>(p));
     CHECK_RETURN(check_replaceable(p));
+  }
   if (anew)
     CHECK_RETURN(stop_runner());
   // Both start before either is waited for: a master may wait for others for long.

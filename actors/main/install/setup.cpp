@@ -266,9 +266,14 @@ private:
     return out;
   }
 
-  static result<void> bring_up(const part& p) {
+  [[nodiscard]] result<void> bring_up(const part& p) const {
     CHECK_RETURN(start(p));
-    CHECK_RETURN(await(p));
+    if (auto ready = await(p); !ready) {
+      auto why = std::move(ready).error();
+      if (nothing_to_lose_)
+        why.message += ", or begin anew after `troupe reset`";
+      return why;
+    }
     std::cout << "The " << p.word() << " is ready." << std::endl;
     return {};
   }
@@ -298,6 +303,7 @@ private:
   static inline const std::string secrets = "/api/v1/namespaces/kube-system/secrets";
   setup_options o_;
   roles wanted_;
+  bool nothing_to_lose_ = installed_members().empty(); // before this command
   newcomer master_{.is = installed(role::master)};
   newcomer node_{.is = installed(role::node)};
 };

@@ -38,11 +38,18 @@ bool is_untrusted(const failure& why) {
 }
 
 /// A handshake that fails by the hash looks like any other that fails: the cause is all but
-/// certain.
+/// certain. The name is checked only once the authority is accepted.
 failure explained(const entry& e, failure why) {
-  if (is_untrusted(why))
+  if (is_untrusted(why) && why.message.find("hostname mismatch") != std::string::npos)
+    why.message += "; the cluster is right, but this is not the port of its API (securePort, "
+                   "usually 6443): `troupe token create --print-join` prints the address";
+  else if (is_untrusted(why))
     why.message += "; the authority there has not the hash " + e.ca_hash
                    + ": compare it with what `troupe token create` prints";
+  else if (why.reason == reason::unauthorized
+           && why.message.find("troupe token create") == std::string::npos)
+    why.message += "; make a new one on a master: `troupe token create --print-join"
+                   + std::string{e.asks.role == role::master ? " --master`" : "`"};
   why.message = "join " + e.at.host + ":" + std::to_string(e.at.port) + ": " + why.message;
   return why;
 }

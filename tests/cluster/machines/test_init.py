@@ -42,6 +42,10 @@ def test_what_cannot_work_is_refused_and_leaves_nothing(site):
                         ("init", "--data-dir", "/srv"): "troupe master",
                         door: "--token",
                         (*door, "--master", "--token", "short"): "abcdef.0123456789abcdef",
+                        ("innit",): 'unknown command "innit", did you mean "init"?',
+                        ("member", "lst"): 'did you mean "member list"?',
+                        ("status",): "`troupe init` or `troupe join`",
+                        ("support-bundle", "--timeout", "2h"): "like 20, 20s or 5m",
                         ("restart",): "troupe init"}.items():
         assert said in refusal(a, *words), words
     assert "only root" in a.attempt("setpriv", "--reuid=65534", "troupe", "init").stderr
@@ -68,7 +72,21 @@ def test_init_goes_on_after_an_interruption_and_keeps_its_processes(site):
     assert "another cluster" in refusal(a, "join", a.address, "--ca-hash", "sha256:" + 64 * "0")
     assert "another `troupe run`" in refusal(a, "run")
     assert "leader a" in a.run("troupe", "status")
-    assert "run this as root" in a.attempt("setpriv", "--reuid=65534", "troupe", "status").stderr
+    for words in ("status", "kubeconfig", "certificates list", "snapshot list"):
+        assert "run this as root" in a.attempt("setpriv", "--reuid=65534", "troupe", *words.split()).stderr, words
+    for verb in ("list", "renew"):
+        said = a.run("troupe", "certificates", verb)
+        assert "master a" in said and "node a" in said
+    for role in ("master", "node"):
+        a.sh(f"cp {DATA}/{role}/config.yaml good.yaml; echo 'snapshotRetension: 4' >>{DATA}/{role}/config.yaml")
+        said = refusal(a, "restart")
+        a.sh(f"cat good.yaml >{DATA}/{role}/config.yaml")
+        assert "nothing was restarted" in said and "snapshotRetension" in said and "reset" not in said
+    assert (pid_of(a, "master"), pid_of(a, "node")) == (master, first)
+    ca_hash = re.search(r"sha256:\w+", a.run("troupe", "token", "create", "--print-join"))[0]
+    for port, said in ((7443, "not the port of its API"), (6443, "troupe token create --print-join")):
+        assert said in refusal(a, "--data-dir", "other", "node", "--join", f"{a.address}:{port}", "--ca-hash", ca_hash,
+                               "--token", "abcdef.0123456789abcdef", "--set", "runtime=simulated")
 
     a.bring_image()
     a.sh(f"mkdir {DATA}/node/images; mv busybox.tar {DATA}/node/images; echo no >{DATA}/node/images/a.tar")
@@ -87,6 +105,7 @@ def test_init_goes_on_after_an_interruption_and_keeps_its_processes(site):
     a.spawn("run", "troupe", "run")
     until(lambda: a.kubectl("exec", "one", "--", "hostname") == "one", PATIENCE, "the pod runs again")
     assert a.stop("run") == 0 and not pid_of(a, "master")
+    assert "start it: troupe start" in a.run("troupe", "member", "recover", "--yes")
 
 
 @pytest.mark.long
@@ -96,7 +115,7 @@ def test_a_node_becomes_a_master_and_outlives_it(site):
     assert not a.path(f"{DATA}/node").exists()
     for_node = a.run("troupe", "token", "create", "--print-join")
     b.sh(for_node)
-    assert "run this on a master" in refusal(b, "status")
+    assert re.search("run this on a master.*node.log", refusal(b, "status"))
     assert "node of a cluster already" in refusal(b, "init")
     for_master = shlex.split(a.run("troupe", "token", "create", "--print-join", "--master"))
     token = for_master.pop(4)
@@ -127,7 +146,8 @@ def test_a_node_becomes_a_master_and_outlives_it(site):
 def test_a_master_that_does_not_start_is_told_with_its_log(site):
     a = site.machine("a")
     before = traces(a)
-    assert "/etc/none.yaml" in refusal(a, "init", "--set", "auditPolicyFile=/etc/none.yaml")
+    said = refusal(a, "init", "--set", "auditPolicyFile=/etc/none.yaml")
+    assert "/etc/none.yaml" in said and "troupe reset" in said
     a.run("troupe", "reset", "--yes")
     assert_as_before(a, before)
 

@@ -49,6 +49,15 @@ def again(machine):
     machine.start("master")
 
 
+def assert_no_majority_is_told(left, lost):
+    until(lambda: not has(left, VIRTUAL), PATIENCE, "the last master gives the address up")
+    for words in ("status", "member list", "why namespace/default"):
+        done = left.attempt("troupe", "--data-dir", f"{DATA}/master", *words.split())
+        assert done.returncode == 1 and "no majority" in done.stderr and "member recover" in done.stderr, done
+        assert all(m.address in done.stderr for m in lost)
+        assert words.startswith("why") or left.address in done.stdout
+
+
 FAULTS = {  # how it begins, how it ends, and the seconds within which another master serves at the address
     "stop": (lambda m: send(m, signal.SIGTERM), again, 1.5),
     "power": (lambda m: m.power_off(), again, 5),
@@ -78,6 +87,8 @@ def test_the_address_moves(site, faults):
         end(first)
         until(lambda: first.kubectl("--server", f"https://{first.address}:6443", "get", "ns"), PATIENCE, "it is back")
     for machine in everybody:
+        if machine is everybody[-1]:
+            assert_no_majority_is_told(machine, everybody[:-1])
         assert machine.stop("master") == 0
         assert not has(machine, VIRTUAL)
 
