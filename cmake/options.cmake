@@ -34,10 +34,10 @@ else()
   add_compile_options(-Wconversion -Wno-sign-conversion -Wno-missing-field-initializers
                       "SHELL:-Xclang -fno-pch-timestamp")
 endif()
-# From g++ 13 on, -O2 implies this on x86, and a header precompiled with it is refused without it.
+# From g++ 13 on, -O2 implies these on x86, and a header precompiled with them is refused without them.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13
    AND CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
-  set(troupe_as_precompiled $<$<CONFIG:Release>:-munroll-only-small-loops>)
+  set(troupe_as_precompiled $<$<CONFIG:Release>:-munroll-only-small-loops> $<$<CONFIG:Release>:-mvzeroupper>)
 endif()
 if(CMAKE_BUILD_TYPE STREQUAL Release)
   # Debian's hardening (dpkg-buildflags); its compilers make position-independent programs by themselves.
