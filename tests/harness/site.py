@@ -84,6 +84,9 @@ class Machine:
         if self._first.stdout is None or self._first.stdout.readline() != b"up\n":
             raise Failed(f"{self.name} did not boot")
         self.pid = int(Path(f"/proc/{self._first.pid}/task/{self._first.pid}/children").read_text())
+        if (GROUPS / "cgroup.procs").exists():  # a group with a process passes no controllers on, so unshare leaves
+            own = Path("/proc/self/cgroup").read_text().partition("0::/")[2].strip()
+            (GROUPS / own / "cgroup.procs").write_text(str(self._first.pid))
         self.port = f"port{self.pid}"
         ip(f"link add {self.port} type veth peer name eth0 netns {self.pid}")
         self.ip("link set lo up")
@@ -133,13 +136,12 @@ class Machine:
         return there
 
     def inside(self, *command: str) -> list[str]:
-        return ["nsenter", "-t", str(self.pid), "-n", "-m", "-p", "-u", "-i", "-C", "--",
-                "sh", "-ec", self._join_groups() + 'cd; exec "$@"', "sh", *command]
-
-    def _join_groups(self) -> str:
-        if (GROUPS / "cgroup.procs").exists():
-            return f"echo $$ >{GROUPS}/init.scope/cgroup.procs; "
-        return f"for g in {GROUPS}/*/cgroup.procs; do echo $$ >$g; done; "
+        enter = ["nsenter", "-t", str(self.pid), "-n", "-m", "-p", "-u", "-i"]
+        if (GROUPS / "cgroup.procs").exists():  # with nsdelegate, a process cannot join from within the namespace
+            return [*enter, "--", "sh", "-ec",
+                    f'echo $$ >{GROUPS}/init.scope/cgroup.procs; cd; exec nsenter -t 1 -C -- "$@"', "sh", *command]
+        return [*enter, "-C", "--", "sh", "-ec",
+                f'for g in {GROUPS}/*/cgroup.procs; do echo $$ >$g; done; cd; exec "$@"', "sh", *command]
 
     def attempt(self, *command: str, stdin: str = "", timeout: float = PATIENCE) -> subprocess.CompletedProcess[str]:
         return subprocess.run(self.inside(*command), env=self.environment, input=stdin, capture_output=True,

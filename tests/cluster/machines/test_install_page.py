@@ -93,7 +93,22 @@ def test_one_machine_grows_runs_an_application_and_shrinks(site, kind):
 
 
 @pytest.mark.long
-@pytest.mark.timeout(3600)  # the released program may have to be built
+def test_a_single_machine_with_the_package(site):
+    """Small enough for tests/e2e/in-virtual-machine on a busy machine."""
+    page, kind = Page("install.md"), Packaged()
+    machine = kind.boot(site, "a")
+    kind.install(machine, page)
+    before = traces(machine)
+    assert " Ready " in page.follow("One machine", machine)
+    machine.bring_image()
+    page.follow("Images", machine)
+    assert page.follow("An application", machine).splitlines()[-1] in pods(machine)
+    assert "DELETE THE CLUSTER" in page.follow("Give it back", machine, stdin="yes\n")
+    assert_as_before(machine, before)
+
+
+@pytest.mark.long
+@pytest.mark.timeout(3600 * SLOWNESS)  # the released program may have to be built
 @pytest.mark.parametrize("kind", KINDS)
 def test_a_cluster_of_the_released_version_is_upgraded_and_no_pod_restarts(site, kind):
     released = released_program()
@@ -122,7 +137,7 @@ def test_a_cluster_of_the_released_version_is_upgraded_and_no_pod_restarts(site,
     for machine in machines:
         kind.install(machine, page)
         page.follow("Upgrade", machine)
-        assert all(process.wait(PATIENCE) == 0 for process in machine.processes.values())
+        assert all(process.wait(PATIENCE * SLOWNESS) == 0 for process in machine.processes.values())
         assert answer_of(a, d) in running
     a.kubectl("scale", "deployment/web", "--replicas=8")  # the new nodes have looked at their pods by then
     a.kubectl("rollout", "status", "deployment/web")
