@@ -41,11 +41,12 @@ def set_clocks(machines, days_ago):
 def enter_the_past(machine):
     (library,) = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
     scripts = {
-        "troupe": f"LD_PRELOAD={library} FAKETIME_TIMESTAMP_FILE=/etc/clock FAKETIME_CACHE_DURATION=1 "
-                  'DONT_FAKE_MONOTONIC=1 exec /usr/local/bin/troupe "$@"',
+        "troupe": f"LD_PRELOAD=/tmp/past/futex.so:{library} FAKETIME_TIMESTAMP_FILE=/etc/clock "
+                  'FAKETIME_CACHE_DURATION=1 DONT_FAKE_MONOTONIC=1 exec /usr/local/bin/troupe "$@"',
         "containerd": 'unset LD_PRELOAD; PATH=${PATH#*:} exec containerd "$@"',
         "kubectl": 'PATH=${PATH#*:} exec kubectl --insecure-skip-tls-verify "$@"'}
     machine.path("/tmp/past").mkdir()  # gone with the next boot
+    machine.run("gcc", "-shared", "-fPIC", "-o", "/tmp/past/futex.so", f"{ROOT}/tests/harness/futex_deadlines.c")
     for name, script in scripts.items():
         machine.path(f"/tmp/past/{name}").write_text(f"#!/bin/sh\n{script}\n")
         machine.path(f"/tmp/past/{name}").chmod(0o755)
