@@ -1,6 +1,7 @@
 """steady_load.py SERVICE_IP DNS_IP: 200 requests and 200 look-ups a second until SIGTERM, in a pod's network.
 
-Each has a socket of its own and one try. It prints a line for each that is lost, and at the end the counts as JSON.
+Each has a socket of its own and one try. For each that is lost it prints a line that begins with the monotonic time
+at which it was sent, and at the end it prints the counts as JSON.
 Every tenth look-up is of a new name outside the cluster."""
 import asyncio
 import collections
@@ -49,7 +50,7 @@ async def main(service: str, server: str) -> None:
         counts[f"slowest of {kind}, ms"] = max(counts[f"slowest of {kind}, ms"], int(1000 * (time.monotonic() - began)))
         if why:
             counts[f"lost {kind}"] += 1
-            print(f"{time.time():.3f} {kind}: {why}", flush=True)
+            print(f"{began:.3f} {kind}: {why}", flush=True)
 
     ending = asyncio.Event()
     asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, ending.set)

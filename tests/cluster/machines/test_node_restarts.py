@@ -2,6 +2,7 @@
 import contextlib
 import json
 import signal
+import time
 
 import pytest
 
@@ -97,16 +98,38 @@ def test_a_single_machine_resolves_names_without_its_master_and_node(site):
     until(lambda: not dns_servers(node), 60, "without pods the DNS server ends with its node")
 
 
+def upgrade(web):
+    """The master first. Returns for each node when its program was told to stop, and when names resolved again."""
+    for node in web.nodes:
+        node.install()
+    web.master.stop("master")
+    web.master.start("master")
+    web.master.wait_serving()
+    times = {}
+    for node in web.nodes:
+        stopped = time.monotonic()
+        restart(node, signal.SIGTERM)
+        until(lambda at=node: web.in_pod(at, "wget -qO- http://web.default.svc.cluster.local./hostname"), 60, "a name")
+        times[node] = (stopped, time.monotonic())
+    return times
+
+
 @pytest.mark.long
-def test_an_upgrade_loses_only_look_ups_that_the_old_program_drops(site):
+def test_an_upgrade_loses_nothing(site):
+    web = Web(*machines(site, 2), words=())
+    with under_load(web) as counts:
+        upgrade(web)
+    assert not lost(counts)
+
+
+@pytest.mark.long
+@pytest.mark.timeout(3600)  # the released program may have to be built
+def test_an_upgrade_from_the_released_version_loses_only_look_ups_while_the_node_is_stopped(site):
+    """That version answers look-ups from the node's own process."""
     web = Web(*machines(site, 2, program=released_program()), words=())
     with under_load(web) as counts:
-        for node in web.nodes:
-            node.install()
-        web.master.stop("master")
-        web.master.start("master")
-        web.master.wait_serving()
-        for node in web.nodes:
-            restart(node, signal.SIGTERM)
-    assert not any(what == "lost requests" for _, what in lost(counts))
-    assert all(one.get("lost look-ups", 0) < one["look-ups"] / 2 for one in counts.values())
+        times = upgrade(web)
+    assert all(what == "lost look-ups" for _, what in lost(counts))
+    for node, (stopped, resolved) in times.items():
+        sent = [float(line.split()[0]) for line in node.log("load").splitlines()[1:-1]]
+        assert all(stopped - 1 < one < resolved for one in sent)  # a query may wait in the socket that is closed
