@@ -131,7 +131,7 @@ findings check_cgroups(const needs& wanted, const facts& seen) {
   if (!missing.empty())
     return {fail("/sys/fs/cgroup lacks the controllers " + listed(missing),
                  "boot without cgroup_disable= (Raspberry Pi: with cgroup_enable=memory); in a "
-                 "container, have them delegated")};
+                 "container, have them delegated, and move all processes out of its top group")};
   if (seen.cgroups_read_only)
     return {
       fail("/sys/fs/cgroup is read-only", "mount it writable; a container must be privileged")};

@@ -125,7 +125,11 @@ void survey_cgroups(facts& into) {
   into.cgroups_read_only =
     is_read_only(into.unified_cgroups ? "/sys/fs/cgroup" : "/sys/fs/cgroup/memory");
   if (into.unified_cgroups) {
-    into.controllers = text_of("/sys/fs/cgroup/cgroup.controllers");
+    // A container's top group has a type. While processes are in it, it cannot pass controllers on.
+    const bool occupied =
+      is_there("/sys/fs/cgroup/cgroup.type") && !text_of("/sys/fs/cgroup/cgroup.procs").empty();
+    into.controllers = text_of(occupied ? "/sys/fs/cgroup/cgroup.subtree_control"
+                                        : "/sys/fs/cgroup/cgroup.controllers");
     return;
   }
   std::error_code ignored;
