@@ -203,14 +203,14 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("watch: a state that nobody fetches keeps no objects, and ends with 410") {
+TEST_CASE("watch: a state that nobody fetches keeps no objects; 410 once it is compacted") {
   filled m{1203};
   auto watch = m.open_watch(configmaps + "?watch=true");
   REQUIRE(watch);
   for (int i = 0; i < 40'000; ++i) { // more than the hub's window holds
     auto c = std::make_shared<store::change>(m.world.store.changes().back());
     c->at = m.published = m.published + 1;
-    m.actors.tell(m.hub.feed, storage::published{{c}, c->at, m.state.compacted});
+    m.actors.tell(m.hub.feed, storage::published{{c}, c->at, m.state.compacted = c->at});
     if (i % 1000 == 0)
       m.actors.settle();
   }
