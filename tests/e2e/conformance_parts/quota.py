@@ -51,6 +51,7 @@ def n293_update_delete(a):
 
 
 def n294_configmap(a):
+    until(lambda: a.get(f"{a.space}/configmaps/kube-root-ca.crt"), 20, "the ConfigMap that every namespace gets")
     follows(a, "configmaps", f"{a.space}/configmaps", {})
 
 
