@@ -38,9 +38,11 @@ def test_a_quota_holds_while_pods_come_and_go_on_three_masters(admin: Client, na
     with concurrent.futures.ThreadPoolExecutor(6) as pool:
         list(pool.map(churn, range(6)))
     left = len(admin.get(f"{base}/pods").ok()["items"])
-    assert 32 < left <= 50
+    assert 0 < left <= 50  # deletions may be counted out only after the last create
     until(lambda: admin.get(f"{base}/resourcequotas/q").ok()["status"]["used"] == {"cpu": f"{10 * left}m"}, 60,
           "a count of the pods that are left")
+    more = [admin.post(f"{base}/pods", pod(f"more-{i}")).status for i in range(left, 51)]
+    assert more == [201] * (50 - left) + [403]
 
 
 def test_a_node_lists_and_watches_its_pods_and_what_they_use(admin: Client, namespace: str) -> None:
