@@ -7,8 +7,14 @@
 
 namespace troupe::bench {
 
-struct bindings::state {
-  std::mutex mutex;
+struct bindings::state : std::enable_shared_from_this<state> {
+  state(http::client& client, std::string of) : by(client), name_space(std::move(of)) {}
+  void open();
+
+  http::client& by;
+  std::string name_space;
+  std::recursive_mutex mutex; // open() may be told of the end at once
+  http::ongoing watch;
   int code = 0; // of the watch; 0 while it is opening
   std::string ended = "it was not opened";
   bool closed = false;
@@ -39,44 +45,53 @@ struct bindings::state {
 };
 
 bindings::bindings(http::client& by, std::string name_space)
-    : by_(by), name_space_(std::move(name_space)), state_(std::make_shared<state>()) {}
+    : state_(std::make_shared<state>(by, std::move(name_space))) {}
 
 bindings::~bindings() {
-  watch_.cancel();
-  std::lock_guard lock{state_->mutex};
-  state_->closed = true;
-  state_->waiting.clear();
-}
-
-bool bindings::watch() {
+  http::ongoing watch;
   {
     std::lock_guard lock{state_->mutex};
-    if (state_->ended.empty())
-      return state_->code == 200;
-    state_->ended.clear();
-    state_->code = 0;
+    state_->closed = true;
+    state_->waiting.clear();
+    watch = std::exchange(state_->watch, {});
   }
+  watch.cancel();
+}
+
+/// The caller holds the mutex.
+void bindings::state::open() {
+  ended.clear();
+  code = 0;
   // To a watch that selects bound pods, a binding is an addition.
   auto added = std::make_shared<phrase_counter>(R"("type":"ADDED")");
   http::listener follow;
-  follow.on_head = [s = state_](int code, const http::fields&) {
+  follow.on_head = [s = shared_from_this()](int answered, const http::fields&) {
     std::lock_guard lock{s->mutex};
-    s->code = code;
+    s->code = answered;
   };
-  follow.on_data = [s = state_, added](std::string_view piece) {
+  follow.on_data = [s = shared_from_this(), added](std::string_view piece) {
     added->take(piece);
     s->advance(added->found());
     return true;
   };
-  follow.on_end = [s = state_](const result<void>& how) {
+  follow.on_end = [s = shared_from_this()](const result<void>& how) {
     std::lock_guard lock{s->mutex};
+    if (how && s->code == 200 && !s->closed)
+      return s->open(); // Kubernetes ends a watch that it could not serve fast enough
     s->ended = how ? "the answer with code " + std::to_string(s->code) + " is over"
                    : "it broke off: " + how.error().message;
   };
-  watch_ = by_.open(request_of("/api/v1/namespaces/" + name_space_
-                               + "/pods?watch=1&timeoutSeconds=7200"
-                                 "&fieldSelector=spec.nodeName%21%3D"),
-                    30s, std::move(follow));
+  watch = by.open(request_of("/api/v1/namespaces/" + name_space
+                             + "/pods?watch=1&timeoutSeconds=7200"
+                               "&fieldSelector=spec.nodeName%21%3D"),
+                  30s, std::move(follow));
+}
+
+bool bindings::watch() {
+  std::lock_guard lock{state_->mutex};
+  if (state_->ended.empty())
+    return state_->code == 200;
+  state_->open();
   return false;
 }
 

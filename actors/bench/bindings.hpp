@@ -30,10 +30,7 @@ public:
 
 private:
   struct state;
-  http::client& by_;
-  std::string name_space_;
   std::shared_ptr<state> state_;
-  http::ongoing watch_;
 };
 
 } // namespace troupe::bench
