@@ -124,6 +124,7 @@ public:
       CHECK_RETURN(clear_node(node_settings_));
       // Its shims have outlived the unit. On cgroup v1 systemd may not hear of their end.
       (void)runtime::remove_cgroup("/system.slice/" + unit_name(role::node));
+      forget_withdrawn_units();
     }
     if (node_ && node_->is_member() && !last)
       leave_nodes(node_settings_, admin ? admin : admin_beside());

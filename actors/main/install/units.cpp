@@ -108,4 +108,9 @@ result<void> withdraw_unit(role r) {
   return has_systemd() ? systemctl({"daemon-reload"}) : result<void>{};
 }
 
+void forget_withdrawn_units() {
+  if (has_systemd())
+    (void)systemctl({"daemon-reload"}); // nothing but a line of `systemctl list-units --all` is left
+}
+
 } // namespace troupe::install

@@ -28,4 +28,7 @@ result<void> order_unit(const std::string& verb, role r);
 /// Stops it, keeps it from starting at boot, and removes the written file. None is no failure.
 result<void> withdraw_unit(role r);
 
+/// systemd lists a withdrawn unit while its control group has processes. Call this once they are gone.
+void forget_withdrawn_units();
+
 } // namespace troupe::install

@@ -133,6 +133,8 @@ def test_a_node_becomes_a_master_and_outlives_it(site):
 
     a.run("troupe", "member", "remove", "b")
     until(lambda: "stays down" in b.path("/var/log/troupe/master.log").read_text(), PATIENCE, "it is not restarted")
+    until(lambda: "starts again as b\n" in b.path("/var/log/troupe/node.log").read_text(), PATIENCE,
+          "the node takes the name that its master had")
     until(lambda: b.kubectl("--server=https://127.0.0.1:6444", "--tls-server-name=kubernetes", "get", "node", "b"),
           PATIENCE, "the node's balancer leads to the other masters")
     b.load_images()

@@ -93,7 +93,8 @@ def test_a_single_machine_resolves_names_without_its_master_and_node(site):
     until(lambda: "DNSRestarted" in node.log("node"), 60, "the node reports the server's end")
     web.wait_working()
     node.kubectl("delete", "pods", "--all")
-    until(lambda: "veth" not in node.sh("ip link"), 60, "the pod is gone")
+    until(lambda: not node.sh("ctr --address /run/troupe/containerd/containerd.sock -n k8s.io containers list -q"), 60,
+          "the pod's sandbox is gone")
     assert node.stop("node") == 0
     until(lambda: not dns_servers(node), 60, "without pods the DNS server ends with its node")
 
