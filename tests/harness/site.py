@@ -107,6 +107,12 @@ class Machine:
             self.ip("address flush dev eth0 scope global")
             self.ip(f"address add {address}/{network.prefixlen} dev eth0")
             self.ip(f"route replace default via {network[1]}")
+            until(self._is_plugged, PATIENCE, f"the cable of {self.name} carries packets")
+
+    def _is_plugged(self) -> bool:
+        """The kernel takes up to a second to notice a carrier, and drops packets until then."""
+        return ("state forwarding" in subprocess.getoutput(f"ip -d link show {self.port}")
+                and "state UP" in subprocess.getoutput(f"nsenter -t {self.pid} -n ip link show eth0"))
 
     def power_off(self) -> None:
         """Nothing in it gets another chance. Its files stay."""

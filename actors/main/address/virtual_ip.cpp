@@ -14,6 +14,8 @@ namespace troupe::address {
 namespace {
 
 constexpr duration answer_within = 120ms;
+/// Of 600 ms each: a link that has just come up drops packets for a second.
+constexpr int first_probes = 4;
 constexpr duration retry_after = 5s;
 /// Longer than a dead master's machine goes on answering.
 constexpr duration stranger_after = std::chrono::seconds{virtual_lifetime + 2};
@@ -80,7 +82,9 @@ result<void> check_new_virtual_ip(const settings::master& with) {
   auto port = host::arp_port::open(placed->interface, with.virtual_ip);
   if (!port)
     return port.error().reason == reason::invalid ? refuse(port.error().message) : result<void>{};
-  auto by = (*port)->probe(600ms).value_or({});
+  std::string by;
+  for (int round = 0; round < first_probes && by.empty(); ++round)
+    by = (*port)->probe(600ms).value_or({});
   auto ca_pem = pki::read_file(dir + "/ca.crt");
   if (by.empty() || (ca_pem && server_at({with.virtual_ip, with.api_port}, *ca_pem)))
     return {};
