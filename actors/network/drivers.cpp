@@ -1,9 +1,27 @@
 #include "actors/network/drivers.hpp"
 
 #include "netd/host/link.hpp"
+#include "netd/proxy/modes.hpp"
 #include "netd/upkeep/upkeep.hpp"
 
 namespace troupe::network {
+namespace {
+
+netd::proxy_choice proxy_choice_of(const settings::node& of) {
+  netd::proxy_choice out;
+  switch (of.proxy) {
+  case settings::proxy_mode::iptables: out.kind = netd::proxy_kind::iptables; break;
+  case settings::proxy_mode::ipvs: out.kind = netd::proxy_kind::ipvs; break;
+  case settings::proxy_mode::userspace: out.kind = netd::proxy_kind::userspace; break;
+  default: break;
+  }
+  out.families.push_back({.cluster_cidr = of.net.pod_cidr,
+                          .service_cidr = of.net.service_cidr,
+                          .no_masquerade = of.not_masqueraded});
+  return out;
+}
+
+} // namespace
 
 std::string cni_folder(const settings::node& of) {
   if (!of.cni_folder.empty())
@@ -20,8 +38,7 @@ netd::podnet_options podnet_options_of(const settings::node& of) {
           .service_cidr = of.net.service_cidr};
 }
 
-result<drivers> make_drivers(const settings::node& of,
-                             std::function<netd::surroundings()> around) {
+result<drivers> make_drivers(const settings::node& of, std::function<netd::surroundings()> around) {
   if (of.runtime == settings::runtime_kind::simulated)
     return drivers{};
   if (!around)
@@ -40,18 +57,8 @@ result<drivers> make_drivers(const settings::node& of,
     return failure{.reason = reason::invalid,
                    .message = "podNetwork tun and bgp are not built; use vxlan, host-gw or none"};
   }
-  switch (of.proxy) {
-  case settings::proxy_mode::nftables: {
-    OR_RETURN(out.rules, netd::nft_table::open({.cluster_cidr = of.net.pod_cidr,
-                                                .service_cidr = of.net.service_cidr,
-                                                .no_masquerade = of.not_masqueraded}));
-    break;
-  }
-  case settings::proxy_mode::none: break;
-  default:
-    return failure{.reason = reason::invalid,
-                   .message =
-                     "proxyMode iptables, ipvs and userspace are not built; use nftables or none"};
+  if (of.proxy != settings::proxy_mode::none) {
+    OR_RETURN(out.rules, netd::open_proxy(proxy_choice_of(of)));
   }
   if (!out.rules && !out.pods)
     return drivers{};

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "config/base/clock.hpp"
+#include "config/base/ip_range.hpp"
 
 #include <compare>
 #include <cstdint>
@@ -23,7 +24,7 @@ struct endpoint {
 
 /// Where packets come in, and to whom they go.
 struct way {
-  std::string address; // IPv4; empty: any address of this node
+  std::string address; // canonical; empty: any address of this node
   std::uint16_t port = 0;
   std::vector<endpoint> endpoints; // sorted, each once
   /// Only for senders that are neither pods nor this node; such a way goes before the others.
@@ -51,6 +52,7 @@ struct service_route {
   std::uint32_t sticky_seconds = 0; // a client that comes back within it has the same endpoint
   std::vector<way> ways;
   health_port health{}; // the Service's, on each of its ports
+  ip_family family = ip_family::v4; // of all its addresses; dual stack has a route for each
   bool operator==(const service_route&) const = default;
 };
 using service_routes = std::shared_ptr<const std::vector<service_route>>; // of one Service

@@ -18,7 +18,7 @@ struct machine_networks {
 
 struct fitted {
   podnet_plan plan;                // without what would take an address from the machine
-  std::vector<std::string> spared; // see nft_options
+  std::vector<std::string> spared; // see proxy_options
   std::vector<std::string> ceded;
   std::string uplink;  // the interface with the node's address; empty: none has it
   std::string segment; // its network there

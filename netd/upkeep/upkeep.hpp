@@ -3,8 +3,9 @@
 #pragma once
 
 #include "netd/firewall/needs.hpp"
+#include "netd/host/rule_generation.hpp"
 #include "netd/podnet/pod_network.hpp"
-#include "netd/proxy/nftables/table.hpp"
+#include "netd/proxy/service_proxy.hpp"
 #include "netd/upkeep/fit.hpp"
 #include "netd/upkeep/host_ports.hpp"
 
@@ -27,7 +28,7 @@ class upkeep : public std::enable_shared_from_this<upkeep> {
 public:
   struct parts {
     podnet_options options;
-    std::unique_ptr<nft_table> rules;     // null: no service rules
+    std::unique_ptr<service_proxy> rules; // null: no service rules
     std::unique_ptr<host_gateway> pods;   // null: no pod network
     std::function<surroundings()> around; // called on the drivers' and the checks' threads
     bool manage_firewall = true;

@@ -66,7 +66,7 @@ bool is_verdict_map(const std::string& name) {
   return std::any_of(doors.begin(), doors.end(), [&](const door& d) { return name == d.verdicts; });
 }
 
-std::string element_script(const nft_options& o, const char* order, const std::string& name,
+std::string element_script(const proxy_options& o, const char* order, const std::string& name,
                            const std::map<std::string, std::string>& elements) {
   std::string out = std::string{order} + " element ip " + o.table + " " + name + " { ";
   bool first = true;
@@ -81,7 +81,7 @@ std::string element_script(const nft_options& o, const char* order, const std::s
   return out + " }\n";
 }
 
-std::string chain_script(const nft_options& o, const pick_chain& c) {
+std::string chain_script(const proxy_options& o, const pick_chain& c) {
   auto in = std::find_if(doors.begin(), doors.end(),
                          [&](const door& d) { return c.door == std::string_view{d.prefix}; });
   auto table = "ip " + o.table + ' ';
@@ -149,7 +149,7 @@ ruleset rules(const std::vector<service_route>& routes) {
   return out;
 }
 
-std::string base_script(const nft_options& o) {
+std::string base_script(const proxy_options& o) {
   auto table = "ip " + o.table;
   std::string exempt = o.cluster_cidr;
   for (const auto& range : o.no_masquerade)
@@ -247,7 +247,7 @@ std::set<std::string> nft_elements::services() const {
   return out;
 }
 
-std::string nft_elements::change_script(const nft_options& o) const {
+std::string nft_elements::change_script(const proxy_options& o) const {
   std::string out;
   for (const auto& chain : chains_) // plain ones first: others go on to them
     if (!shown_chains_.contains(chain))

@@ -6,29 +6,13 @@
 // had.
 #pragma once
 
-#include "netd/model/routes.hpp"
+#include "netd/proxy/applier.hpp"
 
 #include <map>
 #include <set>
 #include <string>
 
 namespace troupe::netd {
-
-struct nft_options {
-  std::string table = "troupe";
-  std::string cluster_cidr; // pods of the whole cluster: "10.244.0.0/16"
-  std::string service_cidr; // "10.96.0.0/12"
-  std::vector<std::string>
-    no_masquerade; // destinations that pods reach with their own address, beside cluster_cidr
-  std::string bridge = "cbr0"; // of this node's pods
-  /// Packets between two pods of this node pass the rules on their way in only: answers must come
-  /// by this node's own address to be translated back.
-  bool bridge_passes_by = false;
-  /// Networks that the machine has within service_cidr: what no Service takes is not refused there.
-  std::vector<std::string> spared{};
-  /// Those of them in which only pods reach Services: for all others they are the machine's.
-  std::vector<std::string> ceded{};
-};
 
 /// A chain that picks an endpoint, made with its maps when a route needs it.
 struct pick_chain {
@@ -64,7 +48,7 @@ public:
 
   /// What turns the kernel's state into this one, in one transaction; empty when nothing differs.
   /// Chains that are no longer used stay, with their maps.
-  std::string change_script(const nft_options& o) const;
+  std::string change_script(const proxy_options& o) const;
   /// The script makes new chains.
   bool needs_chains() const { return chains_ != shown_chains_; }
   /// The elements that the kernel has: map or set -> key -> value.
@@ -88,6 +72,6 @@ private:
 };
 
 /// Makes the empty table anew, in one transaction.
-std::string base_script(const nft_options& o);
+std::string base_script(const proxy_options& o);
 
 } // namespace troupe::netd

@@ -1,8 +1,6 @@
 #include "netd/proxy/nftables/table.hpp"
 
 #include "netd/host/bridged.hpp"
-#include "netd/host/conntrack.hpp"
-#include "netd/model/departed.hpp"
 #include "netd/proxy/nftables/listing.hpp"
 
 #include <nftables/libnftables.h>
@@ -12,10 +10,10 @@ namespace troupe::netd {
 
 void nft_table::release::operator()(nft_ctx* context) const { nft_ctx_free(context); }
 
-nft_table::nft_table(context c, nft_options options)
+nft_table::nft_table(context c, proxy_options options)
     : context_(std::move(c)), options_(std::move(options)) {}
 
-result<std::unique_ptr<nft_table>> nft_table::open(nft_options options) {
+result<std::unique_ptr<nft_table>> nft_table::open(proxy_options options) {
   context made{nft_ctx_new(NFT_CTX_DEFAULT)};
   if (!made)
     return failure{.message = "open nftables: out of memory"};
@@ -57,27 +55,11 @@ result<void> nft_table::remember_frame() {
   return {};
 }
 
-void nft_table::put(const std::string& service, service_routes routes) {
-  static const std::vector<service_route> none;
-  auto before = routes_.find(service);
-  ended_.merge(ended_ways(before == routes_.end() ? none : *before->second, *routes));
-  if (before != routes_.end())
-    departed_.merge(departed(*before->second, *routes));
-  health_ports_[service] = routes->empty() ? health_port{} : routes->front().health;
-  wanted_.put(service, *routes);
-  if (routes->empty())
-    routes_.erase(service);
-  else
-    routes_[service] = std::move(routes);
+void nft_table::put(const std::string& service, const std::vector<service_route>& routes) {
+  wanted_.put(service, routes);
 }
 
-result<void> nft_table::apply(const route_changes& changes) {
-  if (changes.whole)
-    for (const auto& service : wanted_.services())
-      if (!changes.services.contains(service))
-        put(service, std::make_shared<const std::vector<service_route>>());
-  for (const auto& [service, routes] : changes.services)
-    put(service, routes);
+result<void> nft_table::commit() {
   if (!stands_) {
     wanted_.lost();
     host::load_bridge_filter();
@@ -85,7 +67,6 @@ result<void> nft_table::apply(const route_changes& changes) {
   }
   auto script = (stands_ ? std::string{} : base_script(options_)) + wanted_.change_script(options_);
   if (!script.empty()) {
-    ours_ = true;
     auto done = change(script);
     bool framed = stands_ && !wanted_.needs_chains();
     stands_ = done.has_value();
@@ -94,35 +75,6 @@ result<void> nft_table::apply(const route_changes& changes) {
     if (!framed)
       CHECK_RETURN(remember_frame());
   }
-  waiting_.give(std::exchange(departed_, {}));
-  CHECK_RETURN(answer_health_checks());
-  return forget_ended();
-}
-
-/// Also when one port is taken the others answer.
-result<void> nft_table::answer_health_checks() {
-  result<void> first;
-  for (auto at = health_ports_.begin(); at != health_ports_.end();) {
-    auto done = health_.set(at->first, at->second);
-    if (!done && first)
-      first = done;
-    at = done ? health_ports_.erase(at) : std::next(at);
-  }
-  return first;
-}
-
-result<void> nft_table::forget_ended() {
-  if (ended_.empty())
-    return {};
-  auto ended = [this](const host::udp_flow& flow) {
-    endpoint to{.ip = flow.answerer, .port = flow.answer_port};
-    if (flow.answerer == flow.destination && flow.answer_port == flow.port)
-      to = {}; // it was translated to nobody
-    return ended_.contains({.address = flow.destination, .port = flow.port, .to = to})
-           || ended_.contains({.address = {}, .port = flow.port, .to = to});
-  };
-  CHECK_RETURN(host::forget_udp(ended));
-  ended_.clear();
   return {};
 }
 
@@ -169,15 +121,10 @@ void nft_table::spare(std::vector<std::string> spared, std::vector<std::string> 
 
 bool nft_table::exists() { return run("list chain ip " + options_.table + " dispatch\n").has_value(); }
 
-result<void> nft_table::close() {
-  stands_ = false;
-  return ours_ ? remove() : result<void>{};
-}
-
 result<void> nft_table::remove() {
+  stands_ = false;
   auto table = "table ip " + options_.table + "\n"; // add and delete: its absence is no failure
   CHECK_RETURN(run("add " + table + "delete " + table));
-  ours_ = false;
   return {};
 }
 

@@ -2,6 +2,7 @@
 #include "netd/host/link.hpp"
 #include "netd/host/sysctl.hpp"
 #include "netd/podnet/pod_network.hpp"
+#include "netd/proxy/modes.hpp"
 #include "netd/proxy/nftables/table.hpp"
 #include "tests/unit/netd/podnet/spaces.hpp"
 
@@ -234,9 +235,10 @@ TEST_CASE("pod network: pods of two nodes reach each other, also by a cluster IP
   CHECK(within(a, [&] { return expect(spaces::asked(ip_c, 8080) == ip_a, "a reaches c again"); }));
   CHECK(within(a, [&] { return expect(spaces::asked(ip_b, 8080) == ip_a, "a reaches b again"); }));
   CHECK(within(node1, [&]() -> result<void> {
-    OR_RETURN(auto table, nft_table::open({.cluster_cidr = "10.244.0.0/16",
+    const proxy_options ranges{.cluster_cidr = "10.244.0.0/16",
                                            .service_cidr = "10.96.0.0/12",
-                                           .no_masquerade = {}}));
+                                           .no_masquerade = {}};
+    OR_RETURN(auto table, open_proxy({.families = {ranges}}));
     auto serve = [&](const std::string& ip) {
       route_changes out;
       out.services["default/web"] =

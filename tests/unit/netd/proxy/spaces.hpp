@@ -17,7 +17,7 @@
 
 namespace troupe::netd {
 
-inline const nft_options options{.table = "troupe",
+inline const proxy_options options{.table = "troupe",
                                  .cluster_cidr = "10.244.0.0/16",
                                  .service_cidr = "10.96.0.0/12",
                                  .no_masquerade = {}};

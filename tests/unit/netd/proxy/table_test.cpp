@@ -1,5 +1,6 @@
 // The table in the kernel: made, changed, lost and mended.
 #include "config/base/random.hpp"
+#include "netd/proxy/modes.hpp"
 #include "tests/unit/netd/proxy/spaces.hpp"
 
 #include <chrono>
@@ -28,7 +29,7 @@ TEST_CASE(
     CHECK_RETURN(
       expect(bind(listener.fd, reinterpret_cast<sockaddr*>(&at), sizeof(at)) == 0, "bind"));
     CHECK_RETURN(expect(listen(listener.fd, 16) == 0, "listen"));
-    OR_RETURN(auto table, nft_table::open(options));
+    OR_RETURN(auto table, open_proxy({.families = {options}}));
     CHECK_RETURN(table->apply(only({web({{"10.244.1.2", 8080}}, 30080)})));
     CHECK_RETURN(expect(try_connect("10.96.0.20", 80) == 0, "the cluster IP answers"));
     CHECK_RETURN(expect(try_connect("10.244.1.2", 30080) == 0, "the node port answers"));
@@ -46,7 +47,7 @@ TEST_CASE("nftables table: any series of states is applied by differences") {
   if (skipped_without_root())
     return;
   CHECK(in_own_namespace([]() -> result<void> {
-    OR_RETURN(auto table, nft_table::open(options));
+    OR_RETURN(auto table, open_proxy({.families = {options}}));
     random_source random{7};
     for (int round = 0; round < 40; ++round) {
       route_changes changes{.services = {}, .whole = random.chance(1, 4)};
@@ -83,8 +84,8 @@ TEST_CASE("nftables table: a table that somebody took away is missed and made an
   CHECK(in_own_namespace([]() -> result<void> {
     CHECK_RETURN(host::set_up("lo"));
     CHECK_RETURN(host::create_bridge("br0", "10.244.1.2/8"));
-    OR_RETURN(auto table, nft_table::open(options));
-    OR_RETURN(auto thief, nft_table::open(options));
+    OR_RETURN(auto table, open_proxy({.families = {options}}));
+    OR_RETURN(auto thief, open_proxy({.families = {options}}));
     CHECK_RETURN(table->apply(only({web({})})));
     CHECK_RETURN(table->verify());
     CHECK_RETURN(thief->apply({}));
@@ -113,7 +114,7 @@ TEST_CASE("nftables table: whatever somebody changes in it is noticed and mended
       CHECK_RETURN(
         expect(bind(listener.fd, reinterpret_cast<sockaddr*>(&at), sizeof(at)) == 0, "bind"));
       CHECK_RETURN(expect(listen(listener.fd, 16) == 0, "listen"));
-      OR_RETURN(auto table, nft_table::open(options));
+      OR_RETURN(auto table, open_proxy({.families = {options}}));
       CHECK_RETURN(table->apply(only({web({{"10.244.1.2", 8080}}, 30080)})));
       CHECK_RETURN(table->verify());
       CHECK_RETURN(meddle("add table ip others"));
@@ -131,7 +132,7 @@ TEST_CASE("nftables table: with 5000 services one endpoint's change costs its ow
   if (skipped_without_root())
     return;
   CHECK(in_own_namespace([]() -> result<void> {
-    OR_RETURN(auto table, nft_table::open(options));
+    OR_RETURN(auto table, open_proxy({.families = {options}}));
     auto routes_of = [](int s, std::uint16_t port) {
       auto r = web({});
       r.ways[0].address = "10.96." + std::to_string(s / 250) + '.' + std::to_string(s % 250 + 1);

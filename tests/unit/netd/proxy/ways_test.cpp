@@ -1,5 +1,6 @@
 // What clients meet: who answers, who goes on answering, and who is refused.
 #include "netd/host/conntrack.hpp"
+#include "netd/proxy/modes.hpp"
 #include "tests/unit/netd/proxy/spaces.hpp"
 
 #include <array>
@@ -85,7 +86,7 @@ TEST_CASE("nftables table: a client with session affinity comes back to its endp
     letter_server b{"10.244.1.2", 8080, 'b'};
     letter_server c{"10.244.1.3", 8080, 'c'};
     letter_server d{"10.244.1.4", 8080, 'd'};
-    OR_RETURN(auto table, nft_table::open(options));
+    OR_RETURN(auto table, open_proxy({.families = {options}}));
     auto sticky = web({{"10.244.1.2", 8080}, {"10.244.1.3", 8080}}, 30080);
     sticky.sticky_seconds = 600;
     CHECK_RETURN(table->apply(only({sticky})));
@@ -124,7 +125,7 @@ TEST_CASE("nftables table: ways without an endpoint refuse or drop, and some are
     CHECK_RETURN(host::create_bridge("br0", "10.244.1.2/8"));
     CHECK_RETURN(host::add_address("br0", "192.0.2.1/32"));
     letter_server b{"10.244.1.2", 8080, 'b'};
-    OR_RETURN(auto table, nft_table::open(options));
+    OR_RETURN(auto table, open_proxy({.families = {options}}));
     auto with = [](way w) {
       auto route = web({});
       w.port = 80;
@@ -149,7 +150,7 @@ TEST_CASE("nftables table: a load balancer that asks hears whether there are end
     return;
   CHECK(in_own_namespace([]() -> result<void> {
     CHECK_RETURN(host::set_up("lo"));
-    OR_RETURN(auto table, nft_table::open(options));
+    OR_RETURN(auto table, open_proxy({.families = {options}}));
     auto heard = [] {
       tcp_socket s;
       auto to = address("127.0.0.1", 32000);
@@ -185,7 +186,7 @@ TEST_CASE("nftables table: a UDP sender that keeps its port moves on with the en
     CHECK_RETURN(host::set_up("lo"));
     CHECK_RETURN(host::create_bridge("br0", "10.244.1.2/8"));
     CHECK_RETURN(host::add_address("br0", "10.244.1.3/8"));
-    OR_RETURN(auto table, nft_table::open(options));
+    OR_RETURN(auto table, open_proxy({.families = {options}}));
     auto dns = web({{"10.244.1.2", 5353}});
     dns.over = protocol::udp;
     CHECK_RETURN(table->apply(only({dns})));
@@ -214,7 +215,7 @@ TEST_CASE("nftables table: who waits for a dead endpoint gets another, who has a
   CHECK(in_own_namespace([]() -> result<void> {
     CHECK_RETURN(host::set_up("lo"));
     CHECK_RETURN(host::create_bridge("br0", "10.244.1.2/8"));
-    OR_RETURN(auto table, nft_table::open(options));
+    OR_RETURN(auto table, open_proxy({.families = {options}}));
     auto serve = [&](const tcp_socket& s, std::uint16_t port) -> result<void> {
       auto at = address("10.244.1.2", port);
       CHECK_RETURN(expect(bind(s.fd, reinterpret_cast<sockaddr*>(&at), sizeof(at)) == 0, "bind"));
@@ -249,7 +250,7 @@ TEST_CASE("nftables table: who sent UDP before there was an endpoint is heard af
     CHECK(in_own_namespace([ip = ip, port = port]() -> result<void> {
       CHECK_RETURN(host::set_up("lo"));
       CHECK_RETURN(host::create_bridge("br0", "10.244.1.2/8"));
-      OR_RETURN(auto table, nft_table::open(options));
+      OR_RETURN(auto table, open_proxy({.families = {options}}));
       udp_socket server("10.244.1.2", 5353);
       udp_socket sender("10.244.1.2", 40000);
       CHECK_RETURN(table->apply({.services = {}, .whole = true}));
