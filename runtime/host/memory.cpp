@@ -1,5 +1,8 @@
 #include "runtime/host/memory.hpp"
 
+#include <algorithm>
+#include <cstddef>
+
 #if TROUPE_TCMALLOC
 #include <gperftools/malloc_extension.h>
 #else
@@ -10,8 +13,18 @@ namespace troupe::runtime {
 
 void bound_thread_caches() {
 #if TROUPE_TCMALLOC
-  MallocExtension::instance()->SetNumericProperty("tcmalloc.max_total_thread_cache_bytes",
-                                                  4U << 20);
+  constexpr std::size_t step = 4U << 20U;
+  constexpr auto bound = "tcmalloc.max_total_thread_cache_bytes";
+  auto* allocator = MallocExtension::instance();
+  auto read = [allocator](const char* name) {
+    std::size_t bytes = 0;
+    allocator->GetNumericProperty(name, &bytes);
+    return bytes;
+  };
+  auto heap = read("generic.heap_size");
+  heap -= std::min(heap, read("tcmalloc.pageheap_unmapped_bytes"));
+  if (auto wanted = std::clamp(heap / 8 / step * step, step, 8 * step); wanted != read(bound))
+    allocator->SetNumericProperty(bound, wanted);
 #endif
 }
 

@@ -4,8 +4,8 @@
 
 namespace troupe::runtime {
 
-/// Bounds what threads keep for their next small objects to a few MB in all; it costs no speed that
-/// could be measured. Once, at the start of a program.
+/// Bounds what threads keep for their next small objects to an eighth of the heap: 4 to 32 MiB in
+/// all. Call it at the start of a program, and now and then if the heap may grow. Thread-safe.
 void bound_thread_caches();
 
 /// Gives what was freed back to the system. Takes milliseconds: for quiet moments.

@@ -164,8 +164,10 @@ void server::state::sweep(part& on) {
       auto one = *at++; // a sweep may remove it
       one->sweep(now);
     }
-    if (&on == &parts.front())
+    if (&on == &parts.front()) {
       memory.look(core.connections, now);
+      runtime::bound_thread_caches();
+    }
     sweep(on);
   });
 }
