@@ -11,6 +11,7 @@ constexpr std::array<double, 15> authentication_bounds{0.001, 0.002, 0.004, 0.00
                                                        0.032, 0.064, 0.128, 0.256, 0.512,
                                                        1.024, 2.048, 4.096, 8.192, 16.384};
 constexpr std::array<double, 6> admission_bounds{0.005, 0.025, 0.1, 0.5, 1, 2.5};
+constexpr std::array operation_labels{"CONNECT", "CREATE", "DELETE", "UPDATE"};
 
 double seconds(duration d) { return std::chrono::duration<double>(d).count(); }
 
@@ -29,6 +30,26 @@ std::string label(const char* name, const std::string& value) {
 
 } // namespace
 
+admission_meter::admission_meter()
+    : series_(2 * operation_labels.size(), histogram{admission_bounds}) {}
+
+void admission_meter::add(operation what, bool rejected, duration took) {
+  const std::lock_guard guard{lock_};
+  series_[2 * static_cast<std::size_t>(what) + (rejected ? 1 : 0)].add(seconds(took));
+}
+
+void admission_meter::write(std::string& out, const char* name, const std::string& before,
+                            const std::string& after) const {
+  const std::lock_guard guard{lock_};
+  for (std::size_t i = 0; i < series_.size(); ++i) {
+    if (series_[i].count() == 0)
+      continue;
+    auto labels = before + label("operation", operation_labels.at(i / 2));
+    labels.append(",").append(label("rejected", i % 2 == 1 ? "true" : "false")).append(after);
+    series_[i].write(out, name, labels);
+  }
+}
+
 void access::authenticated(const api::user* who, duration took) {
   std::lock_guard guard{lock_};
   recognized_.try_emplace(who ? "success" : "failure", authentication_bounds)
@@ -42,14 +63,9 @@ void access::authorized(bool allowed) {
   ++judged_[allowed ? "allowed" : "denied"];
 }
 
-void access::admitted(const std::string& plugin, const char* operation, const char* type,
-                      bool rejected, duration took) {
-  using text = std::string_view;
-  std::lock_guard guard{lock_};
-  auto at = admission_.find(std::tuple{text{plugin}, text{operation}, text{type}, rejected});
-  if (at == admission_.end())
-    at = admission_.try_emplace({plugin, operation, type, rejected}, admission_bounds).first;
-  at->second.add(seconds(took));
+admission_meter& access::admission(const std::string& plugin, const std::string& type) {
+  const std::lock_guard guard{lock_};
+  return admission_[{plugin, type}];
 }
 
 std::string access::text() const {
@@ -75,13 +91,9 @@ std::string access::text() const {
 /// Of whole steps, or of plugins.
 void access::write_admission(std::string& out, const char* name, bool steps) const {
   write_type(out, name, "histogram");
-  for (const auto& [at, h] : admission_) {
-    const auto& [plugin, operation, type, rejected] = at;
-    if (plugin.empty() == steps)
-      h.write(out, name,
-              (steps ? "" : label("name", plugin) + ",") + label("operation", operation) + ","
-                + label("rejected", rejected ? "true" : "false") + "," + label("type", type));
-  }
+  for (const auto& [at, meter] : admission_)
+    if (const auto& [plugin, type] = at; plugin.empty() == steps)
+      meter.write(out, name, steps ? "" : label("name", plugin) + ",", "," + label("type", type));
 }
 
 } // namespace troupe::meters

@@ -37,10 +37,15 @@ TEST_CASE("meters: who asks is counted by result, and by names that nobody can m
 
 TEST_CASE("meters: admission is timed by plugin, operation, type and outcome") {
   access all;
-  all.admitted("PodSecurity", "CREATE", "validate", false, 20ms);
-  all.admitted("PodSecurity", "CREATE", "validate", false, 3s);
-  all.admitted("PodSecurity", "CREATE", "validate", true, 1ms);
+  using operation = admission_meter::operation;
+  auto& plugin = all.admission("PodSecurity", "validate");
+  plugin.add(operation::create, false, 20ms);
+  all.admission("PodSecurity", "validate").add(operation::create, false, 3s);
+  plugin.add(operation::create, true, 1ms);
+  plugin.add(operation::remove, false, 1ms);
   auto text = all.text();
+  CHECK(text.find("DELETE") != text.npos);
+  CHECK(text.find("UPDATE") == text.npos); // a series appears with its first value
   const std::string name = "apiserver_admission_controller_admission_duration_seconds";
   const std::string labels =
     "name=\"PodSecurity\",operation=\"CREATE\",rejected=\"false\",type=\"validate\"";
@@ -50,7 +55,7 @@ TEST_CASE("meters: admission is timed by plugin, operation, type and outcome") {
   CHECK(has(text, name + "_bucket{" + labels + ",le=\"+Inf\"} 2"));
   CHECK(has(text, name + "_count{" + labels + "} 2"));
   CHECK(has(text, name + "_sum{" + labels + "} 3.02"));
-  all.admitted("", "CREATE", "validate", true, 1ms);
+  all.admission("", "validate").add(operation::create, true, 1ms);
   CHECK(has(all.text(), "apiserver_admission_step_admission_duration_seconds_count{operation="
                         "\"CREATE\",rejected=\"true\",type=\"validate\"} 1"));
 }
