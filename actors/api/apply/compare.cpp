@@ -1,5 +1,6 @@
 // Fields of an object, and the difference of two objects as fields.
 #include "actors/api/apply/atoms.hpp"
+#include "actors/api/apply/shared.hpp"
 #include "actors/api/apply/typed.hpp"
 #include "config/api/tree.hpp"
 
@@ -37,6 +38,10 @@ bool is_built_in(const schema::type& of) { return !of.literal; }
 
 class comparison {
 public:
+  comparison() = default;
+  /// Leaves out the members of the object that the write does not concern.
+  explicit comparison(const writing& w) : of_write_(w.concerns ? &w : nullptr) {}
+
   /// Null: not there. `made`: what is there when the object is, and so neither comes nor goes.
   part values(const schema::type* of, const json* before, const json* after, bool made = false) {
     part out;
@@ -66,6 +71,7 @@ private:
   /// what differs once more for each level above it.
   static constexpr int compared_whole = 12;
   int depth_ = 0;
+  const writing* of_write_ = nullptr; // null: all members count
 
   void members(const schema::type* of, const json* before, const json* after, bool made,
                difference& out) {
@@ -81,7 +87,8 @@ private:
       const auto& name = only_right ? r->first : l->first;
       const json* was = only_right ? nullptr : &l->second;
       const json* is = only_left ? nullptr : &r->second;
-      if (!was || !is || depth_ > compared_whole || *was != *is) {
+      auto counts = depth_ > 0 || of_write_ == nullptr || of_write_->concerns(name);
+      if (counts && (!was || !is || depth_ > compared_whole || *was != *is)) {
         auto m = member_of(of, name);
         auto kept = made && m.declared && is_made_empty(*m.declared);
         ++depth_;
@@ -196,6 +203,10 @@ difference compare(const schema::type& of, const json& before, const json& after
 
 difference compare_with_nothing(const schema::type& of, const json& tree) {
   return comparison{}.values(&of, nullptr, &tree, is_built_in(of)).below;
+}
+
+difference compare_for(const writing& w, const json* before, const json& after) {
+  return comparison{w}.values(w.of, before, &after, is_built_in(*w.of)).below;
 }
 
 } // namespace troupe::apply

@@ -4,7 +4,7 @@
 #include "actors/api/apply/apply.hpp"
 #include "actors/api/apply/typed.hpp"
 
-#include <deque>
+#include <list>
 #include <map>
 
 namespace troupe::apply {
@@ -34,7 +34,7 @@ private:
   const nlohmann::json* before_;
   const nlohmann::json& after_;
   std::map<std::string, const difference*, std::less<>> by_version_;
-  std::deque<difference> made_;
+  std::list<difference> made_;
 };
 
 } // namespace troupe::apply

@@ -27,6 +27,23 @@ const path_set& system_fields() {
   return set;
 }
 
+/// Takes the changed and removed fields from their owners, and drops owners that have none left.
+/// The writer would get `taken` back, so it keeps those: its entry then is seldom rewritten.
+void disown(managers& m, const writing& w, views& seen, const path_set& taken) {
+  std::erase_if(m.entries(), [&](entry& e) {
+    const auto* there = seen.in(e.api_version);
+    if (there == nullptr)
+      return true; // nobody speaks that version any more
+    if (!taken.empty() && e.how == operation::update && e.manager == w.manager
+        && e.api_version == w.api_version && e.subresource == w.subresource)
+      e.fields.subtract(system_fields().intersection(there->changed));
+    else
+      e.fields.subtract(there->changed);
+    e.fields.subtract(there->removed);
+    return e.fields.empty();
+  });
+}
+
 } // namespace
 
 const schema::type* type_in(const writing& w, const std::string& api_version) {
@@ -50,13 +67,6 @@ void confine(path_set& set, const writing& w) {
   if (w.concerns)
     set.keep_roots(
       [&](const step& s) { return s.what == step::kind::field && w.concerns(s.text); });
-}
-
-difference compare_for(const writing& w, const json* before, const json& after) {
-  auto out = before ? compare(*w.of, *before, after) : compare_with_nothing(*w.of, after);
-  confine(out.changed, w);
-  confine(out.removed, w);
-  return out;
 }
 
 views::views(const writing& w, const json* before, const json& after, const difference& own)
@@ -85,19 +95,11 @@ void record_update(managers& m, const writing& w, const json* before, const json
   strip(changes.removed); // the system's comings and goings are nobody's business
   if (taken.empty() && changes.removed.empty())
     return;
-  reshape(m, w);
-  views seen{w, before, after, changes};
-  auto& all = m.entries();
-  all.erase(std::remove_if(all.begin(), all.end(),
-                           [&](entry& e) {
-                             const auto* there = seen.in(e.api_version);
-                             if (!there)
-                               return true; // nobody speaks that version any more
-                             e.fields.subtract(there->changed);
-                             e.fields.subtract(there->removed);
-                             return e.fields.empty();
-                           }),
-            all.end());
+  if (!m.empty()) {
+    reshape(m, w);
+    views seen{w, before, after, changes};
+    disown(m, w, seen, taken);
+  }
   if (!taken.empty()) {
     auto& mine = m.at({w.manager, operation::update, w.api_version, w.subresource}, w.api_version);
     if (mine.fields.empty())

@@ -139,6 +139,34 @@ TEST_CASE("compare: an object has no difference from itself, and from nothing it
   });
 }
 
+TEST_CASE("update: a writer keeps what it changes again, and loses what it removes or cannot own") {
+  const auto& of = *schema::built_in()->find("", "v1", "configmaps");
+  auto m = read_managers(
+    R"([{"apiVersion":"v1","fieldsV1":{"f:data":{"f:a":{},"f:b":{}},"f:metadata":{"f:uid":{}}},)"
+    R"("manager":"me","operation":"Update","time":"1"},)"
+    R"({"apiVersion":"v1","fieldsV1":{"f:data":{"f:a":{},"f:c":{}}},)"
+    R"("manager":"me","operation":"Apply","time":"1"}])");
+  auto before = json::parse(R"({"data":{"a":"1","b":"1","c":"1"},"metadata":{"uid":"1"}})");
+  auto after = json::parse(R"({"data":{"a":"2","c":"1","d":"1"},"metadata":{"uid":"2"}})");
+  record_update(m, by("me", of, "2"), &before, after);
+  REQUIRE(m.entries().size() == 2);
+  CHECK(m.entries()[0].fields.text() == R"({"f:data":{"f:a":{},"f:d":{}}})");
+  CHECK(m.entries()[0].time == "2");
+  CHECK(m.entries()[1].fields.text() == R"({"f:data":{"f:c":{}}})");
+}
+
+TEST_CASE("update: only the members that a write concerns are recorded") {
+  for_each_kind([](const schema::resource& r, const json& full) {
+    auto w = by("me", r);
+    w.concerns = [](std::string_view root) { return root == "status"; };
+    managers m;
+    record_update(m, w, nullptr, full);
+    auto wanted = compare_with_nothing(*r.of, full).changed;
+    wanted.keep_roots([](const step& s) { return s.text == "status"; });
+    CHECK((m.empty() ? path_set{} : m.entries().front().fields.set()) == wanted);
+  });
+}
+
 TEST_CASE("fields: what is no FieldsV1 is refused") {
   for (const char* text : {"", "[]", "{", "{\"x\":{}}", "{\"f:a\":1}", "{\"f:a\":{\"g:b\":{}}}",
                            "{\".\":{}}", "{\"k:1\":{}}", "{\"v:{}\":{}}", "{\"k:[]\":{}}",
