@@ -21,8 +21,11 @@ void audience::add(id who, const pipeline::watch_plan& plan) {
   auto& it = members_[who];
   it.prefix = plan.prefix;
   for (const auto& r : required.all) {
-    if (!api::is_field_key(r.key))
+    if (!api::is_field_key(r.key)) {
+      it.labels.push_back(r.key);
+      ++labels_[r.key];
       continue;
+    }
     it.fields.push_back(r.key);
     if (auto& f = fields_[r.key]; f.members++ == 0)
       f.read = api::values_under(r.key, plan.of->group, plan.of->plural);
@@ -37,6 +40,9 @@ void audience::remove(id who) {
   for (const auto& key : gone.mapped().fields)
     if (--fields_.at(key).members == 0)
       fields_.erase(key);
+  for (const auto& key : gone.mapped().labels)
+    if (--labels_.at(key) == 0)
+      labels_.erase(key);
   auto at = by_prefix_.find(gone.mapped().prefix);
   at->second.erase(who);
   if (at->second.empty())
@@ -48,7 +54,10 @@ bool audience::watches(std::string_view key) const {
 }
 
 api::string_map audience::values_of(const api::object& o, const std::string& node) const {
-  auto out = o.meta.labels;
+  api::string_map out;
+  for (const auto& [key, value] : o.meta.labels)
+    if (labels_.contains(key))
+      out.emplace_hint(out.end(), key, value);
   for (const auto& [key, f] : fields_)
     out[key] = key == api::node_name_key && !node.empty() ? node : f.read(*o.body).front();
   return out;

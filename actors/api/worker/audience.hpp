@@ -29,17 +29,19 @@ private:
   struct member {
     std::string prefix;
     std::vector<std::string> fields; // keys of `fields_`
+    std::vector<std::string> labels; // keys of `labels_`
   };
   struct field {
     api::value_reader read;
     std::size_t members = 0;
   };
-  /// The labels of an object, and the fields that anybody requires.
+  /// Those labels and fields of an object that anybody requires.
   api::string_map values_of(const api::object& o, const std::string& node) const;
 
   std::map<id, member> members_;
   std::map<std::string, api::selector_index<id>, std::less<>> by_prefix_;
   std::map<std::string, field> fields_;
+  std::map<std::string, std::size_t, std::less<>> labels_; // how many members require each
 };
 
 } // namespace troupe::api_worker

@@ -4,6 +4,7 @@
 #include "actors/api/pipeline/keys.hpp"
 #include "actors/api/worker/follow.hpp"
 #include "actors/api/worker/state.hpp"
+#include "config/api/selector.hpp"
 #include "config/base/contained.hpp"
 #include "config/bootstrap/flow.hpp"
 #include "config/schema/checked.hpp"
@@ -55,10 +56,20 @@ void put(objects& to, const store::record& record) {
   digested(key, [&] { to.emplace(key, read_flow_object(schema::checked_tree(record.value))); });
 }
 
+/// Whether it selects one object, or one node's pods: those are looked up, whatever else there is.
+bool selects_few(const api::request& r) {
+  auto fields = api::parse_field_selector(r.options.field_selector);
+  if (!fields)
+    return false;
+  const auto* node = fields->required("spec.nodeName"); // empty: all pods that wait for one
+  return fields->required("metadata.name") != nullptr
+         || (r.group.empty() && r.resource == "pods" && node != nullptr && !node->empty());
+}
+
 std::uint32_t seats_of(const api::request& r, const store::view& view) {
   auto lists = r.verb == api::verb::list || (r.verb == api::verb::watch && r.options.initial_events)
                || r.verb == api::verb::remove_collection;
-  if (!lists || !r.name.empty())
+  if (!lists || !r.name.empty() || selects_few(r))
     return 1;
   auto count = r.options.limit != 0 ? r.options.limit
                                     : view.count(pipeline::prefix_of(r.group, r.resource, r.ns));

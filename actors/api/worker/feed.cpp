@@ -149,6 +149,7 @@ std::vector<feed::reader_id> feed::readers() const {
   out.reserve(readers_.size());
   for (const auto& [who, r] : readers_)
     out.push_back(who);
+  std::ranges::sort(out);
   return out;
 }
 

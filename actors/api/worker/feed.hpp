@@ -12,6 +12,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <unordered_map>
 #include <vector>
 
 namespace troupe::api_worker {
@@ -78,7 +79,7 @@ private:
   revision reached_;
   revision range_end_{};
   audience audience_;
-  std::map<reader_id, reader> readers_;
+  std::unordered_map<reader_id, reader> readers_;
   entries kept_; // those that a reader has not read, and the recent ones
   std::size_t bytes_ = 0;
   number next_ = 0;

@@ -12,6 +12,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <unordered_map>
 
 namespace troupe::api_worker {
 
@@ -30,7 +31,7 @@ struct api_state {
   pipeline::admission_chain admission;
   std::shared_ptr<authz::policy> roles = std::make_shared<authz::policy>();
   authn::token_reader token_reader;
-  std::map<std::uint64_t, stream_ptr> streams;
+  std::unordered_map<std::uint64_t, stream_ptr> streams;
   std::map<std::pair<std::string, bool>, line_ptr> lines; // by prefix, and whether it is live
   fairness::dispatcher fair;
   pace paced;

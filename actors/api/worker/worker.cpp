@@ -85,14 +85,15 @@ worker_actor::behavior_type worker(pointer self, const dependencies& with) {
       bool remote = kernel::current_peer(*self).has_value();
       auto budget = budget_of(what, remote);
       auto who = std::make_shared<caller>(to, what.verb);
-      run_request(self, what, budget, [who, what, remote](settled s) {
+      auto watch = what.verb == api::verb::watch ? std::make_shared<api::request>(what) : nullptr;
+      run_request(self, std::move(what), budget, [who, watch, remote](settled s) {
         if (auto* answer = std::get_if<api::response>(&s)) {
           if (remote && answer->rest) // a link carries values only
             answer->body = api::whole_body(*answer);
           return who->to.answer(client::called{std::move(*answer)});
         }
         who->to.answer(client::called{api::status_of(
-          {.reason = reason::bad_request, .message = "a watch was asked for as a call"}, what)});
+          {.reason = reason::bad_request, .message = "a watch was asked for as a call"}, *watch)});
       });
       return to;
     },
