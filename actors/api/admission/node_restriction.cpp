@@ -4,6 +4,7 @@
 #include "actors/api/auth/pod_references.hpp"
 #include "actors/api/pipeline/access.hpp"
 #include "config/api/peek.hpp"
+#include "config/api/tree.hpp"
 #include "config/codec/base64.hpp"
 #include "config/pki/certificate.hpp"
 
@@ -226,9 +227,11 @@ bool driver_wants(const admission& a, const std::string& driver, const std::stri
 }
 
 /// Whether one of the pod's volumes needs a token for that audience; empty: for the API.
-bool pod_wants(const admission& a, const json& pod, const std::string& audience) {
-  auto name = text_of(member(pod, "metadata"), "name");
-  for (const auto& volume : member(member(pod, "spec"), "volumes")) {
+bool pod_wants(const admission& a, const store::record& pod, const std::string& audience) {
+  auto name = api::peek_text(pod.value, {"metadata", "name"});
+  auto volumes = read_tree(api::peek_raw(pod.value, {"spec", "volumes"}).value_or("[]"));
+  const api::tree_guard guard{volumes};
+  for (const auto& volume : api::elements_of(volumes)) {
     for (const auto& source : member(member(volume, "projected"), "sources"))
       if (const auto& token = member(source, "serviceAccountToken");
           token.is_object() && text_of(token, "audience") == audience)
@@ -240,7 +243,7 @@ bool pod_wants(const admission& a, const json& pod, const std::string& audience)
 }
 
 /// A token for another audience than the pod's makes somebody else trust the node.
-result<void> check_audience(const admission& a, const json& pod) {
+result<void> check_audience(const admission& a, const store::record& pod) {
   const auto& wanted = member(member(*a.object, "spec"), "audiences");
   if (wanted.size() > 1)
     return forbid(a, "node may only request 0 or 1 audiences");
@@ -265,7 +268,7 @@ result<void> check_token(const admission& a, const std::string& node) {
   auto pod = a.view.get("/registry/core/pods/" + a.request.ns + "/" + text_of(ref, "name"));
   if (!authz::is_bound(pod, node))
     return forbid(a, "node requested token bound to a pod scheduled on a different node");
-  return check_audience(a, read_tree(pod->value));
+  return check_audience(a, *pod);
 }
 
 result<void> restrict_node(admission& a) {

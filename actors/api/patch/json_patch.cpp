@@ -219,6 +219,24 @@ result<void> perform(json& root, const json& entry, patch_cost& cost) {
   return {};
 }
 
+void merge_in_place(json& target, const json& patch) {
+  if (!patch.is_object()) {
+    api::dismantle(target);
+    target = patch;
+    return;
+  }
+  if (!target.is_object())
+    target = json::object();
+  for (const auto& [key, value] : api::members_of(patch)) {
+    if (value.is_null())
+      target.erase(key);
+    else if (auto* there = api::member_at(target, key))
+      merge_in_place(*there, value);
+    else
+      merge_in_place(target[key], value);
+  }
+}
+
 } // namespace
 
 result<json> apply_json(json target, const json& patch) {
@@ -239,18 +257,7 @@ result<json> apply_json(json target, const json& patch) {
 }
 
 json apply_merge(json target, const json& patch) {
-  if (!patch.is_object())
-    return patch;
-  if (!target.is_object())
-    target = json::object();
-  for (const auto& [key, value] : api::members_of(patch)) {
-    if (value.is_null()) {
-      target.erase(key);
-    } else {
-      auto& slot = target[key];
-      slot = apply_merge(std::move(slot), value);
-    }
-  }
+  merge_in_place(target, patch);
   return target;
 }
 

@@ -11,7 +11,9 @@ namespace {
 using parts::json;
 using transform = enum api::wanted::transform;
 
-constexpr std::size_t piece_bytes = 256 * 1024;
+// Together the largest size that the allocator keeps at hand.
+constexpr std::size_t piece_bytes = 240 * 1024;
+constexpr std::size_t piece_overhang = 16 * 1024 - 1; // for the last item
 constexpr std::size_t most_whole_bytes = 1024 * 1024;
 constexpr std::string_view meta_types = "io.k8s.apimachinery.pkg.apis.meta.v1.";
 
@@ -33,6 +35,8 @@ public:
       : writer_(std::move(writer)), entries_(std::move(entries)) {}
 
   bool next(std::string& out) override {
+    if (out.empty()) // a piece by itself: growing it would copy it twice
+      out.reserve(piece_bytes + piece_overhang);
     for (auto end = out.size() + piece_bytes; at_ < entries_.size() && out.size() < end; ++at_) {
       writer_->item(out, entries_[at_]);
       entries_[at_].body = nullptr;

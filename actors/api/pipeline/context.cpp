@@ -2,6 +2,7 @@
 
 #include "actors/api/pipeline/conversion.hpp"
 #include "actors/api/pipeline/definitions.hpp"
+#include "config/api/peek.hpp"
 #include "config/codec/json.hpp"
 
 namespace troupe::pipeline {
@@ -99,8 +100,7 @@ result<void> require_namespace(context& c, store::transaction& tx) {
     return failure{.reason = reason::not_found,
                    .message = "namespaces \"" + c.request.ns + "\" not found"};
   }
-  OR_RETURN(auto ns, api::parse_object(store::shared_value(record), record->modified));
-  if (ns.meta.deleted) {
+  if (!api::peek_text(record->value, {"metadata", "deletionTimestamp"}).empty()) {
     auto why = "unable to create new content in namespace " + c.request.ns
                + " because it is being terminated";
     auto out = forbidden(c, c.object_name, why);

@@ -6,6 +6,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+
 namespace troupe::pipeline {
 namespace {
 
@@ -27,6 +29,21 @@ std::string state_of(const json& crd) {
            schema::is_established(crd),
            crd.value("status", json::object()).value("acceptedNames", json::object())};
   return out.dump(-1, ' ', false, json::error_handler_t::replace);
+}
+
+/// Whether the view has these records and no others. Most views differ in other keys only.
+template <class ByName>
+bool has_exactly(const store::view& view, const std::string& prefix, const ByName& known) {
+  auto next = known.begin();
+  auto same = true;
+  view.scan({.prefix = prefix, .from = {}, .limit = 0}, [&](const store::record_ptr& record) {
+    same = next != known.end() && next->second.modified == record->modified
+           && next->first == record->key.substr(prefix.size());
+    if (same)
+      ++next;
+    return same;
+  });
+  return same && next == known.end();
 }
 
 } // namespace
@@ -52,9 +69,13 @@ served_kinds::known served_kinds::read(const store::record& record, const known*
 }
 
 schema::catalog_ptr served_kinds::sync(const store::view& view) {
+  auto prefix = definitions_prefix();
+  if (has_exactly(view, prefix, now_.all)) {
+    now_.at = std::max(now_.at, view.at());
+    return now_.catalog;
+  }
   snapshot next{.at = view.at(), .all = {}, .catalog = nullptr};
   bool same = true;
-  auto prefix = definitions_prefix();
   view.scan({.prefix = prefix, .from = {}, .limit = 0}, [&](const store::record_ptr& record) {
     auto name = record->key.substr(prefix.size());
     auto had = now_.all.find(name);

@@ -1,6 +1,7 @@
 #include "actors/api/pipeline/spelling.hpp"
 
 #include "actors/api/rules/checks.hpp"
+#include "config/api/tree.hpp"
 
 namespace troupe::pipeline {
 namespace {
@@ -39,18 +40,27 @@ void spell_as(const schema::type& of, json& now, const json& old) {
   }
 }
 
+/// Both are sorted by name, so they are read side by side.
 void spell_members(const schema::type& of, json& now, const json& old) {
-  for (auto at = now.begin(); at != now.end();)
-    at =
-      !old.contains(at.key()) && is_blank(of.find(at.key()), *at) ? now.erase(at) : std::next(at);
-  for (const auto& [key, was] : old.items()) {
-    const auto* f = of.find(key);
-    auto is = now.find(key);
-    if (is == now.end() && is_blank(f, was))
-      now[key] = was;
-    else if (is != now.end() && f != nullptr)
-      spell_as(*f->of, *is, was);
+  auto& members = now.get_ref<json::object_t&>();
+  auto at = members.begin();
+  auto pass_new_one = [&] {
+    at = is_blank(of.find(at->first), at->second) ? members.erase(at) : std::next(at);
+  };
+  for (const auto& [key, was] : api::members_of(old)) {
+    while (at != members.end() && api::compare_names(at->first, key) < 0)
+      pass_new_one();
+    if (at == members.end() || at->first != key) {
+      if (is_blank(of.find(key), was))
+        members.emplace_hint(at, key, was);
+      continue;
+    }
+    if (const auto* f = was.is_structured() ? of.find(key) : nullptr)
+      spell_as(*f->of, at->second, was);
+    ++at;
   }
+  while (at != members.end())
+    pass_new_one();
 }
 
 } // namespace

@@ -45,6 +45,13 @@ bool selects(const watch_plan& plan, const api::object& o) {
                              plan.of->plural, own_fields(*plan.of));
 }
 
+/// The same of an object whose node is known: a kubelet's watch then reads no body.
+bool selects(const watch_plan& plan, const api::object& o, const std::string& node) {
+  if (plan.node.empty() || plan.fields.all.size() != 1)
+    return selects(plan, o);
+  return plan.node == node && plan.labels.matches(o.meta.labels);
+}
+
 /// The node that a watch of pods is held to, if its name stands in JSON as it is.
 std::string node_selected(const watch_plan& plan) {
   const auto* node = plan.fields.required("spec.nodeName");
@@ -115,8 +122,8 @@ std::optional<api::event> event_of(const seen_change& c, const watch_plan& plan)
     return std::nullopt;
   if (c.at <= plan.start || !plan.wants(c.key))
     return std::nullopt;
-  auto is = c.now && c.now_under <= plan.sight && selects(plan, *c.now);
-  auto was = c.before && c.before_under <= plan.sight && selects(plan, *c.before);
+  auto is = c.now && c.now_under <= plan.sight && selects(plan, *c.now, c.now_on);
+  auto was = c.before && c.before_under <= plan.sight && selects(plan, *c.before, c.before_on);
   if (is)
     return api::event{.what = was ? kind::modified : kind::added, .of = c.now, .why = {}};
   if (!was)
