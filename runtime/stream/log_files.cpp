@@ -1,5 +1,6 @@
 #include "runtime/stream/log_files.hpp"
 
+#include "runtime/stream/log_names.hpp"
 #include "runtime/stream/log_reader.hpp"
 
 #include <algorithm>
@@ -29,15 +30,6 @@ std::optional<std::uint64_t> run_of(const std::string& name) {
   if (bad != std::errc() || (rest != ".log" && !rest.starts_with(".log.")))
     return std::nullopt;
   return run;
-}
-
-/// The log of the newest run, whether it is there or only what was renamed away.
-std::optional<fs::path> newest_log(const fs::path& directory) {
-  std::optional<std::uint64_t> newest;
-  std::error_code error;
-  for (const auto& entry : fs::directory_iterator(directory, error))
-    newest = std::max(newest, run_of(entry.path().filename()));
-  return newest ? std::optional(directory / (std::to_string(*newest) + ".log")) : std::nullopt;
 }
 
 std::vector<fs::path> renamed_of(const fs::path& log) {
@@ -81,14 +73,25 @@ std::optional<rotated_log> rotate(const writer& who, const fs::path& log,
 
 } // namespace
 
+std::string pod_of(const fs::path& directory) {
+  auto name = directory.filename().string();
+  return name.substr(name.rfind('_') + 1);
+}
+
+std::optional<fs::path> newest_log(const fs::path& directory) {
+  std::optional<std::uint64_t> newest;
+  std::error_code error;
+  for (fs::directory_iterator at{directory, error}, end; !error && at != end; at.increment(error))
+    newest = std::max(newest, run_of(at->path().filename()));
+  return newest ? std::optional(directory / (std::to_string(*newest) + ".log")) : std::nullopt;
+}
+
 std::vector<rotated_log> rotate_logs(const std::string& root, const std::vector<writer>& running,
                                      const log_limits& limits) {
   std::map<std::string, fs::path> pods; // by uid
   std::error_code error;
-  for (const auto& pod : fs::directory_iterator(root, error)) {
-    auto name = pod.path().filename().string();
-    pods[name.substr(name.rfind('_') + 1)] = pod.path();
-  }
+  for (const auto& pod : fs::directory_iterator(root, error))
+    pods[pod_of(pod.path())] = pod.path();
   std::vector<rotated_log> out;
   for (const auto& who : running) {
     auto pod = pods.find(who.pod_uid);

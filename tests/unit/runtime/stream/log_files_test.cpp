@@ -1,4 +1,5 @@
 #include "runtime/stream/log_files.hpp"
+#include "runtime/stream/log_watch.hpp"
 
 #include <doctest/doctest.h>
 
@@ -43,6 +44,54 @@ TEST_CASE("log files: a running container whose log was deleted is to open a new
   const logs l;
   CHECK(rotate_logs(l.root, {{"c1", "u1", "a"}, {"c2", "u2", "gone"}}, {})
         == std::vector<rotated_log>{{"c1", {}, {}}, {"c2", {}, {}}});
+}
+
+TEST_CASE("log watch: a pod is named when its log has changed, and is too long or missing") {
+  const logs l;
+  const std::set<std::string> named{"u1"};
+  l.write("0.log", 200);
+  auto look = watch_logs(l.root, 100);
+  CHECK(look() == named);
+  CHECK(look().empty());
+  l.write("1.log", 100);
+  CHECK(look().empty());
+  std::ofstream open{l.a / "1.log", std::ios::app};
+  for (int i = 0; i < 3; ++i) {
+    open << 'x' << std::flush;
+    CHECK(look() == named);
+  }
+  fs::rename(l.a / "1.log", l.a / "1.log.20260101-000000");
+  CHECK(look() == named);
+  l.write("1.log", 1);
+  CHECK(look().empty());
+  fs::remove_all(l.a.parent_path());
+  CHECK(look() == named);
+  CHECK(look().empty());
+}
+
+TEST_CASE("log watch: it finds new pods, also below a root that is new, and after lost events") {
+  const logs l;
+  fs::remove_all(l.root);
+  auto look = watch_logs(l.root, 100);
+  CHECK(look().empty());
+  std::vector<std::ofstream> open; // they keep deleted directories alive
+  auto add = [&](const std::string& uid) {
+    auto directory = l.root / ("default_p_" + uid) / "a";
+    fs::create_directories(directory);
+    open.emplace_back(directory / "0.log") << std::string(200, 'x') << std::flush;
+    return look().contains(uid);
+  };
+  CHECK(add("first"));
+  CHECK(add("second"));
+  fs::remove_all(l.root);
+  CHECK(add("third"));
+  int queued = 0;
+  std::ifstream{"/proc/sys/fs/inotify/max_queued_events"} >> queued;
+  std::ofstream{l.root / "0"} << "";
+  for (int i = 0; i < std::min(queued, 20'000) + 1; ++i)
+    fs::rename(l.root / std::to_string(i % 2), l.root / std::to_string(1 - i % 2));
+  CHECK(add("fourth"));
+  CHECK(look().empty());
 }
 
 TEST_CASE("log files: only what a running container writes is renamed away") {
