@@ -14,7 +14,7 @@ using runtime::sandbox_state;
 
 struct sandbox {
   runtime::sandbox_status status;
-  runtime::sandbox_config config;
+  std::string log_directory;
   std::set<std::string> containers; // their ids
 };
 
@@ -70,7 +70,7 @@ public:
         if (auto gone = sandboxes_.extract(id)) {
           for (const auto& inside : gone.mapped().containers)
             containers_.erase(inside);
-          of_pods_.erase({gone.mapped().config.pod.uid, id});
+          of_pods_.erase({gone.mapped().status.pod.uid, id});
         }
         to({});
       },
@@ -78,10 +78,12 @@ public:
   }
 
   void create_container(std::string sandbox_id, runtime::container_config config,
-                        runtime::sandbox_config, reply<std::string> to) override {
+                        runtime::sandbox_config around, reply<std::string> to) override {
     later(
       0ns,
-      [this, sandbox_id, config = std::move(config), to] { to(add_container(sandbox_id, config)); },
+      [this, sandbox_id, config = std::move(config), around = std::move(around), to] {
+        to(add_container(sandbox_id, config, around));
+      },
       to);
   }
 
@@ -326,7 +328,7 @@ private:
     auto id = next_id("sandbox");
     auto& made = sandboxes_[id];
     of_pods_.emplace(config.pod.uid, id);
-    made.config = config;
+    made.log_directory = config.log_directory;
     made.status = {.id = id,
                    .pod = config.pod,
                    .attempt = config.attempt,
@@ -341,15 +343,16 @@ private:
   }
 
   result<std::string> add_container(const std::string& sandbox_id,
-                                    const runtime::container_config& config) {
+                                    const runtime::container_config& config,
+                                    const runtime::sandbox_config& around) {
     auto in = sandboxes_.find(sandbox_id);
     if (in == sandboxes_.end() || in->second.status.state != sandbox_state::ready)
       return no_such("ready sandbox", sandbox_id);
     auto id = next_id("container");
     auto& made = containers_[id];
     in->second.containers.insert(id);
-    made.pod_uid = in->second.config.pod.uid;
-    made.acts = with_.behave ? with_.behave(config, in->second.config) : behaviour{};
+    made.pod_uid = in->second.status.pod.uid;
+    made.acts = with_.behave ? with_.behave(config, around) : behaviour{};
     made.status.id = id;
     made.status.sandbox_id = sandbox_id;
     made.status.name = config.name;
@@ -360,7 +363,7 @@ private:
     made.status.image_id = config.image;
     auto hash = config.annotations.find(runtime::label::container_hash);
     made.status.hash = hash == config.annotations.end() ? std::string() : hash->second;
-    made.status.log_path = in->second.config.log_directory + "/" + config.log_path;
+    made.status.log_path = in->second.log_directory + "/" + config.log_path;
     made.status.labels = config.labels;
     made.status.resources = config.resources;
     return id;
