@@ -13,11 +13,16 @@ namespace {
 constexpr duration step_deadline = 10s;
 constexpr duration runtime_deadline = 2s; // then the reading goes without what only it knows
 constexpr std::size_t most_readers = 256;
+constexpr duration first_window = 1s;  // of the rates, when nobody has asked for them lately
+constexpr duration sampled_for = 5min; // after the last question for rates
 
 struct tick {
   using local_only = void;
 };
-using meter_interface = meter_actor::extend<proto::tell<tick>>;
+struct warmed {
+  using local_only = void;
+};
+using meter_interface = meter_actor::extend<proto::tell<tick>, proto::tell<warmed>>;
 using taker = std::function<void(const result<reading>&)>;
 
 /// What one version of a pod says: its running containers and its group.
@@ -41,6 +46,10 @@ struct meter_state {
   std::vector<taker> served;              // by the reading under way
   std::vector<taker> waiting;             // for the next
   detail wanted = detail::cpu_and_memory; // by those
+  bool sampling = false;
+  bool warm = false;                           // `past` has a sample that is old enough
+  duration asked_at{};                         // monotonic: for rates
+  std::vector<std::pair<detail, taker>> early; // they wait until it is warm
 };
 using meter_ptr = kernel::self_ptr<meter_interface, meter_state>;
 
@@ -157,14 +166,55 @@ void begin_reading(meter_ptr self) {
     });
 }
 
+failure too_many_readers() {
+  return {.reason = reason::too_many_requests, .message = "too many wait for this node's figures"};
+}
+
 void with_reading(meter_ptr self, detail how, taker take) {
   auto& s = self->state;
   if (s.waiting.size() >= most_readers)
-    return take(failure{.reason = reason::too_many_requests,
-                        .message = "too many wait for this node's figures"});
+    return take(too_many_readers());
   s.waiting.push_back(std::move(take));
   s.wanted = std::max(s.wanted, how);
   begin_reading(self);
+}
+
+/// A rate needs an earlier sample. The first question takes one, and starts the sampling.
+void with_rates(meter_ptr self, detail how, taker take) {
+  auto& s = self->state;
+  s.asked_at = self->monotonic();
+  if (s.warm)
+    return with_reading(self, how, std::move(take));
+  if (s.early.size() >= most_readers)
+    return take(too_many_readers());
+  s.early.emplace_back(how, std::move(take));
+  if (std::exchange(s.sampling, true))
+    return;
+  s.past = {};
+  with_reading(self, detail::cpu_and_memory,
+               [self](const result<reading>&) { self->after(first_window, warmed{}); });
+}
+
+/// One reading serves all of them.
+void serve_early(meter_ptr self) {
+  auto& s = self->state;
+  s.warm = true;
+  for (auto& [how, take] : std::exchange(s.early, {})) {
+    s.waiting.push_back(std::move(take));
+    s.wanted = std::max(s.wanted, how);
+  }
+  begin_reading(self);
+  self->after(rates::usual_window, tick{});
+}
+
+void sample(meter_ptr self) {
+  auto& s = self->state;
+  if (self->monotonic() - s.asked_at >= sampled_for) {
+    s.sampling = s.warm = false;
+    return;
+  }
+  begin_reading(self);
+  self->after(rates::usual_window, tick{});
 }
 
 result<void> serve_page(meter_ptr self, const kubelet::asked& m) {
@@ -180,7 +230,7 @@ result<void> serve_page(meter_ptr self, const kubelet::asked& m) {
   auto brief = page == resource_page || target.is_on("only_cpu_and_memory");
   const auto* type =
     page == summary_page ? "application/json" : "text/plain; version=0.0.4; charset=utf-8";
-  with_reading(
+  (page == summary_page ? with_rates : with_reading)( // the others show only counters
     self, brief ? detail::cpu_and_memory : detail::all,
     [to = m.to, page, type](const result<reading>& r) {
       if (!r)
@@ -192,11 +242,10 @@ result<void> serve_page(meter_ptr self, const kubelet::asked& m) {
 
 meter_interface::behavior_type meter(meter_ptr self, meter_dependencies with) {
   self->state.with = std::move(with);
-  self->after(0s, tick{});
   return {
     [self](const client::call&) -> kernel::reply<client::called> {
       auto later = self->promise<client::called>();
-      with_reading(self, detail::cpu_and_memory, [later](const result<reading>& r) mutable {
+      with_rates(self, detail::cpu_and_memory, [later](const result<reading>& r) mutable {
         if (r)
           later.answer(client::called{{.body = share(write_report(*r))}});
         else
@@ -208,10 +257,8 @@ meter_interface::behavior_type meter(meter_ptr self, meter_dependencies with) {
       if (auto served = serve_page(self, m); !served)
         m.to.answer(http::failure_response(served.error()));
     },
-    [self](const tick&) {
-      begin_reading(self);
-      self->after(rates::usual_window, tick{});
-    },
+    [self](const tick&) { sample(self); },
+    [self](const warmed&) { serve_early(self); },
   };
 }
 

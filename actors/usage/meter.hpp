@@ -1,5 +1,6 @@
-// A node's meter: reads what the machine and its pods use, every 10 s and whenever somebody asks.
-// One reading is made at a time, and serves all who wait for it.
+// A node's meter: reads what the machine and its pods use when somebody asks, and every 10 s for
+// five minutes after a question for CPU rates. One reading is made at a time, and serves all who
+// wait for it.
 #pragma once
 
 #include "actors/kernel/links/links.hpp"
