@@ -17,6 +17,8 @@ namespace {
 constexpr std::size_t most_batch_bytes = 2U << 20U; // of objects; one alone may have more
 constexpr std::size_t largest_over_link = (4U << 20U) - (64U << 10U);
 constexpr duration between_tidyings = 10ms; // of indexes, when there are many
+// Nodes have most of the quiet watches. Their clients wait for three heartbeats.
+constexpr duration quiet_over_link = quiet_after + client::heartbeat;
 
 failure no_such_stream() {
   return {.reason = reason::gone,
@@ -169,7 +171,7 @@ void go_on(pointer self, const stream_ptr& st) {
   if (!is_placed(*st))
     return seek(self, st);
   read(self, *st);
-  auto heartbeat_at = st->last_asked + quiet_after;
+  auto heartbeat_at = st->last_asked + (st->over_link ? quiet_over_link : quiet_after);
   serve(*st, self->monotonic() >= heartbeat_at);
   if (st->asked.open())
     start_waiting(self, *st, heartbeat_at,
