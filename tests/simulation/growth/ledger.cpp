@@ -6,8 +6,11 @@ namespace troupe::sim::growth {
 namespace {
 
 /// A part of the path with a digit names one of many: "worker-0" becomes "worker-*", a pod or a
-/// peer "*".
+/// peer "*". The two controllers that read Endpoints count as one: chance decides which of them
+/// parses the view that they share.
 std::string kind_of(std::string role, std::string_view path) {
+  if (path == "leader/endpointslice-mirroring")
+    path = "leader/endpoints";
   constexpr std::string_view digits = "0123456789";
   while (!path.empty()) {
     auto part = path.substr(0, path.find('/'));
