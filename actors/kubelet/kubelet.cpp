@@ -3,6 +3,7 @@
 #include "actors/kubelet/disks/upkeep.hpp"
 #include "actors/kubelet/manager.hpp"
 #include "actors/kubelet/node/gauge.hpp"
+#include "actors/kubelet/node/rotation.hpp"
 #include "actors/kubelet/recorder.hpp"
 #include "actors/kubelet/requests.hpp"
 #include "config/api/views/local_volume.hpp"
@@ -54,6 +55,22 @@ kernel::child references_child(const kernel::process_ptr& process, worker_settin
   return {"references", kernel::restart::always,
           [with](const kernel::place& at) { return referenced::spawn_keeper(at, with); },
           keeper.slot()};
+}
+
+/// Each incarnation has a new watch, which looks at all logs once.
+kernel::child logs_child(const settings& with, const assembled& parts) {
+  const rotation_settings rotates{.engine = parts.engine,
+                                  .files = with.files,
+                                  .host = with.host,
+                                  .root = parts.facts->log_root,
+                                  .watch = {},
+                                  .limits = {with.log_bytes, with.log_files},
+                                  .period = with.log_period};
+  return {.name = "logs", .spawn = [rotates, watch = with.watch_logs](const kernel::place& at) {
+            auto own = rotates;
+            own.watch = watch(own.root, own.limits.bytes);
+            return spawn_rotation(at, std::move(own));
+          }};
 }
 
 kernel::child disks_child(const kernel::process_ptr& process, const mounting::settings& with,
@@ -130,13 +147,10 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
                         .node = with.node,
                         .network = with.network,
                         .boards = out.boards,
+                        .watched = out.node_version,
                         .update = with.status_update,
                         .report = with.status_report,
                         .lease_duration = with.lease_duration,
-                        .log_root = out.facts->log_root,
-                        .log_bytes = with.log_bytes,
-                        .log_files = with.log_files,
-                        .log_period = with.log_period,
                         .hurry = with.hurry};
   recorder_settings records{
     .api = with.api, .node = with.node.name, .remembered = with.counted_events};
@@ -170,6 +184,8 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
      [speaks, to = out.reporter.handle()](const place& at) { return spawn_gauge(at, speaks, to); }},
     {"work", restart::always, kernel::subtree(std::move(pod_tree))},
   };
+  if (with.watch_logs)
+    out.tree.children.insert(out.tree.children.end() - 1, logs_child(with, out));
   workers->references = with.references;
   if (!with.references)
     out.tree.children.insert(out.tree.children.end() - 1, references_child(process, *workers));

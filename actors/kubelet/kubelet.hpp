@@ -16,6 +16,7 @@
 #include "config/base/board.hpp"
 #include "runtime/disks/driver.hpp"
 #include "runtime/host/machine.hpp"
+#include "runtime/stream/log_watch.hpp"
 
 #include <memory>
 #include <string>
@@ -44,6 +45,8 @@ struct settings {
   std::uint64_t log_bytes = 10U << 20; // a container's log file is rotated beyond it
   std::uint32_t log_files = 5;         // of one container, the current one counted
   duration log_period = 10s;           // between looks at the logs
+  /// stream::watch_logs, or a stand-in. Null: containers write no logs.
+  std::function<stream::log_watch(std::string root, std::uint64_t most_bytes)> watch_logs;
 
   client::api_actor api; // acts as system:node:NAME
   /// Of pods with spec.nodeName=NAME (see pods_of), and of services; services may be null.
@@ -80,6 +83,8 @@ struct assembled {
   std::shared_ptr<const node_facts> facts;
   std::shared_ptr<node_boards> boards;
   kernel::stable<reporter_actor> reporter;
+  /// Whoever watches the Node sets its version here, so that the kubelet's next look reads it.
+  std::shared_ptr<board<revision>> node_version = std::make_shared<board<revision>>();
 };
 
 assembled assemble(const kernel::process_ptr& process, settings with);

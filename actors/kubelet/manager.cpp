@@ -14,7 +14,8 @@ namespace managing {
 namespace {
 
 constexpr auto list_deadline = 10s;
-constexpr std::uint32_t orphan_rounds = 15; // of housekeeping between looks for orphans
+constexpr duration orphans_every = 30s; // while there is a reason to look
+constexpr duration late_work = 10min;   // so long a job that was given up may leave something
 constexpr duration clock_jump = 5s;
 constexpr duration attend_deadline = 24h;
 
@@ -54,11 +55,20 @@ void note_about(pointer self, const entry& e, bool warning, std::string reason, 
     happened{"Pod", meta.ns, meta.name, meta.uid, {}, warning, std::move(reason), std::move(text)});
 }
 
+/// Orphans are looked for at the next housekeeping, and for `lasts` from now.
+void suspect_orphans(pointer self, duration lasts) {
+  auto& s = self->state;
+  s.orphans_at = self->monotonic();
+  s.orphans_until = std::max(s.orphans_until, s.orphans_at + lasts);
+}
+
 void greet(pointer self, const worker_started& m) {
   auto found = self->state.pods.find(m.uid);
   if (found == self->state.pods.end())
     return;
   auto& e = found->second;
+  if (!m.last_death.empty())
+    suspect_orphans(self, late_work);
   if (e.object && !m.last_death.empty() && e.deaths.died(self->monotonic())) {
     self->state.resting.insert(m.uid);
     note_about(self, e, true, "SetAside", aside_message(m.path, m.last_death));
@@ -181,7 +191,10 @@ void look_for_orphans(pointer self) {
     .then([self](const result<std::set<std::string>>& on_disk) {
       self->ask(self->state.with.workers->engine, engine::list{}, list_deadline)
         .then([self, on_disk](const result<engine::listed>& r) {
-          if (r && on_disk && self->state.pods_known && self->state.statics_known)
+          if (!r || !on_disk)
+            self->state.orphans_at =
+              std::min(self->state.orphans_at, self->monotonic() + orphans_every);
+          else if (self->state.pods_known && self->state.statics_known)
             adopt_orphans(self, r->all, *on_disk);
         });
     });
@@ -305,9 +318,26 @@ void keep_house(pointer self) {
     attend_keeper(self, false);
     tell_workers<references_changed>(self);
   }
-  if (s.pods_known && (!s.orphans_known || ++s.rounds % orphan_rounds == 0))
+  if (auto now = self->monotonic(); s.pods_known && (!s.orphans_known || now >= s.orphans_at)) {
+    s.orphans_at = now < s.orphans_until ? now + orphans_every : duration::max();
     look_for_orphans(self);
+  }
   self->after(s.with.housekeeping, housekeeping{});
+}
+
+void pass_on(pointer self, const engine::pod_changed& m) {
+  auto& s = self->state;
+  if (m.uid.empty()) { // the engine is new
+    suspect_orphans(self, orphans_every);
+    tell_workers<look_again>(self);
+  } else if (auto found = s.pods.find(m.uid); found != s.pods.end()) {
+    self->tell(found->second.worker.handle(), look_again{});
+  } else if (s.orphans_known) {
+    suspect_orphans(self, late_work);
+    // If nothing is left of the pod, this makes the engine forget it.
+    self->ask(s.with.workers->engine, engine::inspect{m.uid}, list_deadline)
+      .then([](const result<engine::inspected>&) {});
+  }
 }
 
 manager_actor::behavior_type manager(pointer self, const manager_settings& with) {
@@ -316,17 +346,12 @@ manager_actor::behavior_type manager(pointer self, const manager_settings& with)
   self->state.statics_known = !with.static_informer;
   attend_keeper(self, true);
   follow_clock(self);
+  suspect_orphans(self, orphans_every);
   subscribe(self);
   self->after(with.housekeeping, housekeeping{});
   return {
     [self](const client::informed& m) { learn(self, m); },
-    [self](const engine::pod_changed& m) {
-      auto& pods = self->state.pods;
-      auto [at, end] =
-        m.uid.empty() ? std::pair{pods.begin(), pods.end()} : pods.equal_range(m.uid);
-      for (; at != end; ++at)
-        self->tell(at->second.worker.handle(), look_again{});
-    },
+    [self](const engine::pod_changed& m) { pass_on(self, m); },
     [self](const worker_started& m) { greet(self, m); },
     [self](const pod_finished& m) { forget(self, m.uid); },
     [self](const find_pods& m) -> kernel::reply<found_pods> { return pods_like(self->state, m); },

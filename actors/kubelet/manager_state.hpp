@@ -41,7 +41,8 @@ struct manager_state {
   bool orphans_known = false;
   bool attends = false;                // the keeper of references: it has not died since
   duration clock_offset{};             // the time of day less the monotonic clock
-  std::uint32_t rounds = 0;            // of housekeeping
+  duration orphans_at = duration::max(); // monotonic: the next look for them
+  duration orphans_until{};              // and until when further ones follow
   std::vector<client::informed> early; // news of pods from before the services were known
 };
 using pointer = kernel::self_ptr<manager_actor, manager_state>;

@@ -85,8 +85,8 @@ public:
   /// Reports changes from now on to `listener` (never null), instead of the one before. Called on a
   /// driver thread, one change at a time. After a gap comes change::kind::lost.
   virtual void watch(std::function<void(change)> listener) = 0;
-  /// How often list() must be compared to see what watch() does not report. With events it is only
-  /// a safety net.
+  /// Under a second: watch() reports nothing now, and list() must be compared so often. Else events
+  /// flow, and this is the period of the safety net, which checks a few pods in turn.
   virtual duration relist_period() const = 0;
 };
 

@@ -2,12 +2,11 @@
 
 #include "actors/kernel/actor.hpp"
 #include "actors/kernel/trace/remark.hpp"
-#include "config/base/effort.hpp"
+#include "actors/kubelet/engine/book.hpp"
 
 #include <algorithm>
+#include <array>
 #include <deque>
-#include <map>
-#include <set>
 
 namespace troupe::engine {
 
@@ -16,6 +15,9 @@ struct waited_its_turn {}; // in the trace
 namespace {
 
 constexpr auto list_deadline = 5s;
+constexpr duration events_flow_from = 1s; // a driver that names a shorter period has no events now
+/// Between the lists after a loss: what was under way then shows only later.
+constexpr std::array<duration, 3> lists_after_loss{3s, 7s, 20s};
 constexpr auto unwanted_pull_ends_within = 1s;
 
 /// One pull for all who ask for the same name with the same credentials.
@@ -38,8 +40,7 @@ struct engine_state {
   engine_state() = default;
   std::shared_ptr<runtime::driver> driver;
   listener_actor listener;
-  std::map<std::string, std::string> pods;   // uid by the id of a sandbox or container
-  std::map<std::string, std::string> prints; // by uid: what the last list showed of that pod
+  book known;
   pulls how = pulls::together;
   std::deque<shared_pull> queue; // in the order of asking: those under way are in front
   bool pull_timer = false;       // is set
@@ -47,8 +48,9 @@ struct engine_state {
   std::deque<waiting_sandbox> line;
   bool line_timer = false; // is set
   bool listing = false;
-  std::map<std::string, std::string> made; // like `pods`, since the list under way began
-  bool lost = false; // something happened that nobody can name: list once more
+  bool list_again = false;  // after the one under way
+  bool list_failed = false; // the last one
+  std::uint64_t losses = 0;
 };
 using pointer = kernel::self_ptr<engine_actor, engine_state>;
 
@@ -83,80 +85,105 @@ runtime::driver::streams streams_of(const stream_kinds& which) {
   return {.in = which.in, .out = which.out, .err = which.err, .tty = which.tty};
 }
 
-/// What a list shows of each pod, as text that differs when anything of it does.
-std::map<std::string, std::string> prints_of(const runtime::inventory& all) {
-  std::map<std::string, std::string> out;
-  for (const auto& s : all.sandboxes)
-    out[s.pod.uid] += s.id + (s.state == runtime::sandbox_state::ready ? "+" : "-");
-  for (const auto& c : all.containers)
-    out[c.pod_uid] += c.id + static_cast<char>('0' + static_cast<int>(c.state));
-  return out;
-}
-
 void report(pointer self, const std::string& uid) {
   self->tell(self->state.listener, pod_changed{uid});
 }
 
-void compare(pointer self, const runtime::inventory& all) {
-  auto& state = self->state;
-  state.pods = std::exchange(state.made, {}); // else their ends would each need another list
-  effort::visited(all.sandboxes.size() + all.containers.size());
-  for (const auto& s : all.sandboxes)
-    state.pods[s.id] = s.pod.uid;
-  for (const auto& c : all.containers)
-    state.pods[c.id] = c.pod_uid;
-  auto now = prints_of(all);
-  std::set<std::string> changed;
-  for (const auto& [uid, print] : now)
-    if (auto old = state.prints.find(uid); old == state.prints.end() || old->second != print)
-      changed.insert(uid);
-  for (const auto& [uid, print] : state.prints)
-    if (!now.contains(uid))
-      changed.insert(uid);
-  state.prints = std::move(now);
-  for (const auto& uid : changed)
-    report(self, uid);
-}
-
 void list_now(pointer self) {
   auto& state = self->state;
-  if (state.listing) {
-    state.lost = true;
+  state.list_again = std::exchange(state.listing, true);
+  if (state.list_again)
     return;
-  }
-  state.listing = true;
-  state.made.clear();
+  state.known.begin_list();
   engine_actor me = self;
-  self->ask(me, list{}, list_deadline).then([self](result<listed> r) {
+  self->ask(me, list{}, list_deadline).then([self](const result<listed>& r) {
     self->state.listing = false;
+    self->state.list_failed = !r;
     if (r)
-      compare(self, r->all);
-    if (std::exchange(self->state.lost, false))
+      for (const auto& uid : self->state.known.take(r->all))
+        report(self, uid);
+    if (self->state.list_again)
       list_now(self);
   });
 }
 
+void list_after_loss(pointer self, std::size_t step) {
+  list_now(self);
+  if (step < lists_after_loss.size())
+    self->after(lists_after_loss.at(step), driver_timer{[self, step, loss = self->state.losses] {
+                  if (loss == self->state.losses)
+                    list_after_loss(self, step + 1);
+                }});
+}
+
+/// Something may have happened, or may still happen, that no event tells.
+void note_loss(pointer self) {
+  ++self->state.losses;
+  list_after_loss(self, 0);
+}
+
 void note_change(pointer self, const runtime::change& change) {
-  auto found = self->state.pods.find(change.id);
-  if (found != self->state.pods.end())
-    report(self, found->second);
-  else if (change.what != runtime::change::kind::started) // who starts it looks afterwards
+  if (change.what == runtime::change::kind::lost)
+    return note_loss(self);
+  auto uid = self->state.known.heard(change);
+  if (uid && !uid->empty())
+    report(self, *uid);
+  else if (!uid && change.what != runtime::change::kind::started) // who starts it looks afterwards
     list_now(self);
+}
+
+/// While events flow, a few pods are checked in turn. Without them the list is all there is.
+void make_round(pointer self) {
+  auto& state = self->state;
+  const auto period = state.driver->relist_period();
+  auto in_turn = state.known.round();
+  if (period < events_flow_from || state.list_failed)
+    list_now(self);
+  else
+    for (const auto& uid : in_turn)
+      report(self, uid);
+  self->after(period, relist{});
+}
+
+/// The runtime may carry out a call that was given up.
+template <class T> runtime::reply<T> noting_loss(pointer self, runtime::reply<T> to) {
+  return [self, me = caf::actor_cast<engine_actor>(self), to = std::move(to)](result<T> r) {
+    if (!r && r.error().reason == reason::timeout)
+      kernel::tell(me, driver_timer{[self] { note_loss(self); }});
+    to(std::move(r));
+  };
 }
 
 /// Notes whose it is, so that news of it need no list of everything.
 runtime::reply<std::string> to_made_for(pointer self, std::string uid,
                                         kernel::promise<made> later) {
   return [self, me = caf::actor_cast<engine_actor>(self), uid = std::move(uid),
-          to = to_made(std::move(later))](result<std::string> r) {
+          to = noting_loss(self, to_made(std::move(later)))](result<std::string> r) {
     if (r)
-      kernel::tell(me, driver_timer{[self, uid, id = *r] {
-                     self->state.pods[id] = uid;
-                     if (self->state.listing)
-                       self->state.made[id] = uid;
-                   }});
+      kernel::tell(me, driver_timer{[self, uid, id = *r] { self->state.known.made(id, uid); }});
     to(std::move(r));
   };
+}
+
+runtime::reply<void> to_removed(pointer self, std::string id, kernel::promise<kernel::done> later) {
+  return [self, me = caf::actor_cast<engine_actor>(self), id = std::move(id),
+          to = to_done(std::move(later))](result<void> r) {
+    if (r)
+      kernel::tell(me, driver_timer{[self, id] { self->state.known.removed(id); }});
+    to(std::move(r));
+  };
+}
+
+/// Each pod's end on this node is a look that finds nothing.
+runtime::reply<runtime::pod_state> to_inspected(pointer self, std::string uid,
+                                                kernel::promise<inspected> later) {
+  return answer_with<runtime::pod_state>(
+    std::move(later), [self, me = caf::actor_cast<engine_actor>(self),
+                       uid = std::move(uid)](runtime::pod_state state) {
+      if (state.sandboxes.empty() && state.containers.empty())
+        kernel::tell(me, driver_timer{[self, uid] { self->state.known.emptied(uid); }});
+      return inspected{std::move(state)};
+    });
 }
 
 void begin_sandboxes(pointer self);
@@ -321,7 +348,8 @@ engine_actor::behavior_type engine(pointer self, const driver_source& source, pu
     [me = caf::actor_cast<engine_actor>(self)](const runtime::change& change) {
       kernel::tell(me, driver_reports{change});
     });
-  self->after(0ns, relist{});
+  note_loss(self);
+  self->after(self->state.driver->relist_period(), relist{});
   return {
     [self](const run_sandbox& m) -> kernel::reply<made> {
       auto later = self->promise<made>();
@@ -338,7 +366,7 @@ engine_actor::behavior_type engine(pointer self, const driver_source& source, pu
     },
     [self](const remove_sandbox& m) -> kernel::reply<kernel::done> {
       auto later = self->promise<kernel::done>();
-      self->state.driver->remove_sandbox(m.id, to_done(later));
+      self->state.driver->remove_sandbox(m.id, to_removed(self, m.id, later));
       return later;
     },
     [self](const create_container& m) -> kernel::reply<made> {
@@ -350,7 +378,8 @@ engine_actor::behavior_type engine(pointer self, const driver_source& source, pu
     },
     [self](const start_container& m) -> kernel::reply<kernel::done> {
       auto later = self->promise<kernel::done>();
-      self->state.driver->start_container(m.id, in_turns<void>(self, to_done(later)));
+      self->state.driver->start_container(m.id,
+                                          in_turns<void>(self, noting_loss(self, to_done(later))));
       return later;
     },
     [self](const stop_container& m) -> kernel::reply<kernel::done> {
@@ -360,7 +389,7 @@ engine_actor::behavior_type engine(pointer self, const driver_source& source, pu
     },
     [self](const remove_container& m) -> kernel::reply<kernel::done> {
       auto later = self->promise<kernel::done>();
-      self->state.driver->remove_container(m.id, to_done(later));
+      self->state.driver->remove_container(m.id, to_removed(self, m.id, later));
       return later;
     },
     [self](const update_container& m) -> kernel::reply<kernel::done> {
@@ -375,9 +404,7 @@ engine_actor::behavior_type engine(pointer self, const driver_source& source, pu
     },
     [self](const inspect& m) -> kernel::reply<inspected> {
       auto later = self->promise<inspected>();
-      self->state.driver->inspect(
-        m.pod_uid, answer_with<runtime::pod_state>(
-                     later, [](runtime::pod_state state) { return inspected{std::move(state)}; }));
+      self->state.driver->inspect(m.pod_uid, to_inspected(self, m.pod_uid, later));
       return later;
     },
     [self](const list&) -> kernel::reply<listed> {
@@ -456,10 +483,7 @@ engine_actor::behavior_type engine(pointer self, const driver_source& source, pu
     },
     [self](const driver_reports& m) { note_change(self, m.change); },
     [](const driver_timer& m) { m.run(); },
-    [self](const relist&) {
-      list_now(self);
-      self->after(self->state.driver->relist_period(), relist{});
-    },
+    [self](const relist&) { make_round(self); },
   };
 }
 

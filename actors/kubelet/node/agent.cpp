@@ -20,6 +20,8 @@ constexpr auto facts_deadline = 5s;
 constexpr auto runtime_deadline = 5s;
 constexpr auto lease_deadline = 5s;
 constexpr auto runtime_starts_within = 20s;
+constexpr unsigned looks_per_read = 6;  // of the Node, while nothing suggests that it has changed
+constexpr unsigned reads_after_gap = 4; // the masters may still be about to mark it
 
 struct agent_state {
   agent_state() = default;
@@ -33,10 +35,13 @@ struct agent_state {
   bool ready_now = false;
   std::string uid;
   std::string sent; // the status that the API took
-  instant sent_at{};
+  instant report_at{}; // when it is sent again though nothing has changed
   std::optional<revision> seen;      // of the Node; nothing: the next read is linearizable
   std::optional<std::size_t> agreed; // hash of a Node that says all that `reading` does
   duration started{}; // monotonic
+  std::optional<std::pair<duration, instant>> renewed; // when the last good renewal was sent
+  unsigned wary = 0;                                   // looks that read the Node in any case
+  unsigned unread = 0;                                 // looks since the last read
   std::uint64_t looks = 0;
   bool looking = false;
   bool outdated = false; // by news that came during this look
@@ -51,8 +56,14 @@ template <class T> void note_reading(agent_state& s, T& part, T now) {
   part = std::move(now);
 }
 
-bool report_due(pointer self) {
-  return self->now() - self->state.sent_at >= self->state.with.report;
+bool report_due(pointer self) { return self->now() >= self->state.report_at; }
+
+/// After a change it comes sooner, by chance: nodes that began together do not report together.
+void plan_report(pointer self, bool changed) {
+  auto& s = self->state;
+  auto half = static_cast<std::uint64_t>(s.with.report.count() / 2) + 1;
+  auto sooner = changed ? static_cast<std::int64_t>(s.random.below(half)) : 0;
+  s.report_at = self->now() + s.with.report - duration{sooner};
 }
 
 void next_look(pointer self) {
@@ -92,12 +103,12 @@ void report(pointer self, std::optional<std::size_t> node = {}) {
   json body = {{"status", std::move(status)}};
   auto request = patch_request(s.user, {"", "nodes", {}, s.with.node.name}, "status", body.dump());
   self->ask(s.with.api, client::call{std::move(request)}, client::call_deadline)
-    .then([self, ready](const result<client::called>& r) {
+    .then([self, ready, same](const result<client::called>& r) {
       auto& state = self->state;
       auto why = r ? failure_in(r->answer) : std::optional(r.error());
       if (!why && r->answer.body) {
         state.sent = status_in(*r->answer.body).dump();
-        state.sent_at = self->now();
+        plan_report(self, !same);
         state.seen = r->answer.version;
         state.was_ready = state.was_ready || ready;
         if (ready != state.ready_now)
@@ -133,7 +144,7 @@ bool keep(pointer self, const result<client::called>& r) {
   s.registered = true;
   s.uid = api::peek_text(*r->answer.body, {"metadata", "uid"});
   s.sent = status_in(*r->answer.body).dump();
-  s.sent_at = {};
+  s.report_at = {};
   return true;
 }
 
@@ -180,7 +191,7 @@ void register_node(pointer self) {
 }
 
 /// What the API has may be another's: the node controller marks a node Unknown that was quiet, and
-/// only its kubelet knows better. So each look compares with the API, not with what was sent.
+/// only its kubelet knows better. So the status is compared with the API, not with what was sent.
 /// Any master answers that by itself, with nothing older than was seen.
 void look_at_api(pointer self) {
   auto& s = self->state;
@@ -204,11 +215,34 @@ void look_at_api(pointer self) {
     });
 }
 
+/// Whether the status to tell is not the one that the API had when it was last asked.
+bool has_news(pointer self) {
+  const auto& s = self->state;
+  if (s.agreed)
+    return false;
+  auto before = parsed(s.sent);
+  return differs(before, node_status(s.with.node, s.reading, before, self->now()));
+}
+
+bool needs_read(pointer self) {
+  auto& s = self->state;
+  if (s.wary > 0) {
+    --s.wary;
+    s.unread = static_cast<unsigned>(s.random.below(looks_per_read)); // not all nodes together
+    return true;
+  }
+  s.unread = (s.unread + 1) % looks_per_read;
+  return s.unread == 0 || !s.seen || s.with.watched->get() > *s.seen || report_due(self)
+         || has_news(self);
+}
+
 void looked(pointer self) {
-  if (self->state.registered)
+  if (!self->state.registered)
+    register_node(self);
+  else if (needs_read(self))
     look_at_api(self);
   else
-    register_node(self);
+    next_look(self);
 }
 
 void look_at_images(pointer self) {
@@ -266,6 +300,17 @@ void renew_after(pointer self, duration wait) {
   self->after(std::max(wait, duration{}), lease_tick{});
 }
 
+/// The masters mark a node whose lease had a gap, and delete the lease with its Node. The monotonic
+/// clock stands still while a machine is suspended, so both clocks count.
+void note_renewal(pointer self, bool good, std::pair<duration, instant> sent) {
+  auto& s = self->state;
+  auto before = std::exchange(s.renewed, good ? std::optional{sent} : std::nullopt);
+  if (!good || !before
+      || std::max<duration>(self->monotonic() - before->first, self->now() - before->second)
+           > 2 * s.with.update)
+    s.wary = reads_after_gap;
+}
+
 void renew(pointer self) {
   auto& s = self->state;
   auto lease = new_lease(s.with.node, s.uid, s.with.lease_duration, self->now());
@@ -279,9 +324,10 @@ void renew(pointer self) {
   }
   const kernel::urgently first;
   self->ask(s.with.api, client::call{std::move(request)}, lease_deadline)
-    .then([self, began = self->monotonic()](const result<client::called>& r) {
+    .then([self, began = self->monotonic(), at = self->now()](const result<client::called>& r) {
       auto& state = self->state;
       auto why = r ? failure_in(r->answer) : std::optional(r.error());
+      note_renewal(self, !why, {began, at});
       auto exists = why && why->reason == reason::already_exists;
       if (!why || exists)
         state.lease_there = true;
@@ -295,48 +341,6 @@ void renew(pointer self) {
     });
 }
 
-/// The runtime goes on writing to the renamed file until it is told. When it cannot, the file gets
-/// its name back.
-void reopen(pointer self, const std::vector<stream::rotated_log>& logs) {
-  for (const auto& log : logs)
-    self->ask(self->state.with.engine, engine::reopen_log{log.container_id}, runtime_deadline)
-      .then([self, log](const result<kernel::done>& r) {
-        if (r)
-          return;
-        auto job = [machine = self->state.with.host, log] { return machine->restore_log(log); };
-        kernel::run(*self, *self->state.with.files, job, runtime_deadline)
-          .then([](const result<void>&) {});
-      });
-}
-
-std::vector<stream::writer> writers_in(const runtime::inventory& all) {
-  std::vector<stream::writer> out;
-  for (const auto& c : all.containers)
-    if (c.state == runtime::container_state::running)
-      out.push_back({c.id, c.pod_uid, c.name});
-  return out;
-}
-
-void rotate_logs(pointer self) {
-  self->ask(self->state.with.engine, engine::list{}, runtime_deadline)
-    .then([self](const result<engine::listed>& r) {
-      const auto& s = self->state;
-      self->after(s.with.log_period, log_tick{});
-      if (!r)
-        return;
-      auto job = [machine = s.with.host, root = s.with.log_root, running = writers_in(r->all),
-                  limits = stream::log_limits{s.with.log_bytes, s.with.log_files}] {
-        return machine->rotate_logs(root, running, limits);
-      };
-      kernel::run(*self, *s.with.files, job,
-                  std::max<duration>(s.with.log_period, runtime_deadline))
-        .then([self](const result<std::vector<stream::rotated_log>>& done) {
-          if (done)
-            reopen(self, *done);
-        });
-    });
-}
-
 agent_actor::behavior_type agent(pointer self, const agent_settings& with) {
   self->state.with = with;
   self->state.started = self->monotonic();
@@ -344,8 +348,6 @@ agent_actor::behavior_type agent(pointer self, const agent_settings& with) {
   self->state.random = self->process().random("kubelet/node");
   self->after(0ns, agent_tick{});
   self->after(0ns, lease_tick{});
-  if (!with.log_root.empty())
-    self->after(with.log_period, log_tick{});
   return {
     [self](const agent_tick& m) {
       if (m.number == self->state.looks)
@@ -358,7 +360,6 @@ agent_actor::behavior_type agent(pointer self, const agent_settings& with) {
       else
         self->after(self->state.with.hurry, lease_tick{});
     },
-    [self](const log_tick&) { rotate_logs(self); },
   };
 }
 

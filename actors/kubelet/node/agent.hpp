@@ -21,14 +21,11 @@ struct agent_settings {
   node_settings node;
   std::shared_ptr<board<std::string>> network; // what of it fails now; null: nobody says
   std::shared_ptr<node_boards> boards;
+  std::shared_ptr<const board<revision>> watched; // see `assembled::node_version`
   duration update = 10s;         // lease and a look at the node (nodeStatusUpdateFrequency)
   duration report = 5min;        // status is sent at least so often (nodeStatusReportFrequency)
   duration lease_duration = 40s; // nodeLeaseDurationSeconds
-  std::string log_root;          // of the pods' logs
-  std::uint64_t log_bytes = 10U << 20; // containerLogMaxSize
-  std::uint32_t log_files = 5;         // containerLogMaxFiles
-  duration log_period = 10s;           // containerLogMonitorInterval
-  duration hurry = 100ms;              // between looks until the node is Ready for the first time
+  duration hurry = 100ms;        // between looks until the node is Ready for the first time
 };
 
 struct agent_tick {
@@ -38,14 +35,10 @@ struct agent_tick {
 struct lease_tick {
   using local_only = void;
 };
-struct log_tick {
-  using local_only = void;
-};
 using agent_actor = caf::typed_actor< //
   proto::tell<agent_tick>,            //
   proto::tell<node_changed>,          //
-  proto::tell<lease_tick>,            //
-  proto::tell<log_tick>>;
+  proto::tell<lease_tick>>;
 
 agent_actor spawn_agent(const kernel::place& at, agent_settings with);
 

@@ -22,6 +22,8 @@ constexpr auto making = 5s; // a sandbox or container that is under way when the
 /// Comes back after `in`, unless something else happens before.
 void arm(pointer self, duration in) { self->after(in, pod_timer{++self->state.timer}); }
 
+void check_runtime(pointer self);
+
 void finish(pointer self, step_end how) {
   auto& s = self->state;
   s.busy = false;
@@ -30,10 +32,14 @@ void finish(pointer self, step_end how) {
     arm(self, pause);
   else if (how == step_end::look || s.dirty)
     sync(self);
+  else if (s.stirred)
+    check_runtime(self);
 }
 
 void leave(pointer self) {
   self->tell(self->state.with->manager, pod_finished{self->state.uid});
+  if (self->state.gave_up) // news of a pod that it does not know make it look for orphans
+    self->tell(self->state.with->manager, engine::pod_changed{self->state.uid});
   self->quit();
 }
 
@@ -166,7 +172,8 @@ void plan_and_act(pointer self) {
   s.refs.decoded.reset();
   // Without a deadline it sleeps until it is told. A node's allocatable may grow unannounced.
   auto longest = s.known.resize.pending ? s.with->resync : longest_sleep;
-  if (next.again || s.known.resize.pending)
+  s.settled = !next.again && !s.known.resize.pending;
+  if (!s.settled)
     arm(self, next.again ? std::min(std::max<duration>(*next.again - self->now(), 1ms), longest)
                          : longest);
   finish(self, step_end::done);
@@ -205,6 +212,41 @@ void observe(pointer self) {
     });
 }
 
+/// Plans what follows from the runtime's state, unless the pod is settled and that is as it was.
+void inspect_runtime(pointer self) {
+  self->ask(self->state.with->engine, engine::inspect{self->state.uid}, look_deadline)
+    .then(unless_outdated(self, [self](result<engine::inspected> r) {
+      if (!r) {
+        self->state.settled = false;
+        return finish(self, step_end::pause);
+      }
+      auto before = std::exchange(self->state.seen, std::move(r->state));
+      restore_runs(self->state.seen, self->state.recollected);
+      hear_last_words(self, [self, before = std::move(before)] {
+        auto& s = self->state;
+        s.settled = s.settled && s.seen == before;
+        if (!s.settled)
+          return looked(self);
+        follow_contents(self); // the clock may have jumped
+        finish(self, step_end::done);
+      });
+    }));
+}
+
+void check_runtime(pointer self) {
+  auto& s = self->state;
+  s.stirred = s.busy;
+  if (s.busy) {
+    if (!s.endings.empty())
+      observe(self);
+  } else if (s.settled) {
+    s.busy = true;
+    inspect_runtime(self);
+  } else {
+    sync(self);
+  }
+}
+
 } // namespace
 
 void sync(pointer self) {
@@ -218,7 +260,7 @@ void sync(pointer self) {
   if (!s.object && !s.gone)
     return;
   s.busy = true;
-  s.dirty = false;
+  s.dirty = s.stirred = s.settled = false;
   ++s.timer;
   // Should there be something after all (a kubelet died before it said so), making a second sandbox
   // fails, and the next look finds the first.
@@ -226,16 +268,7 @@ void sync(pointer self) {
     hush(self);
     return looked(self);
   }
-  self->ask(s.with->engine, engine::inspect{s.uid}, look_deadline)
-    .then(unless_outdated(self, [self](result<engine::inspected> r) {
-      if (!r) {
-        finish(self, step_end::pause);
-        return;
-      }
-      self->state.seen = std::move(r->state);
-      restore_runs(self->state.seen, self->state.recollected);
-      hear_last_words(self, [self] { looked(self); });
-    }));
+  inspect_runtime(self);
 }
 
 namespace {
@@ -304,8 +337,6 @@ void tell_refusal(pointer self) {
 
 /// New sizes are only wished for, until the node grants them.
 void take_spec(state& s, const api::object& of) {
-  if (s.object && api::peek_raw(*s.object->body, {"spec"}) == api::peek_raw(*of.body, {"spec"}))
-    return;
   auto read = read_pod(of);
   if (!read) { // the API let something through that we do not understand
     s.known.ended = waiting{"InvalidPod", read.error().message};
@@ -329,13 +360,18 @@ void learn(pointer self, const pod_is& m) {
   }
   auto was_deleted = s.spec.meta.deleted.has_value();
   auto old_grace = s.spec.meta.grace;
-  auto echo = !first && m.of->meta.version == s.told_at && !m.of->meta.deleted
+  auto same_spec =
+    !first && api::peek_raw(*s.object->body, {"spec"}) == api::peek_raw(*m.of->body, {"spec"});
+  // The watch may be faster than the answer to a status, which then says whose write this was.
+  auto echo = same_spec && (m.of->meta.version == s.told_at || s.telling) && !m.of->meta.deleted
               && m.of->meta.generation == s.spec.meta.generation && s.spec.readiness_gates.empty();
   auto relabelled = !first
                     && (m.of->meta.labels != s.spec.meta.labels
                         || m.of->meta.annotations != s.spec.meta.annotations);
-  take_spec(s, *m.of);
+  if (!same_spec)
+    take_spec(s, *m.of);
   s.object = m.of;
+  drop_told(s);
   s.spec.meta = m.of->meta;
   auto ends =
     s.spec.meta.deleted && (!was_deleted || s.spec.meta.grace.value_or(0) < old_grace.value_or(0));
@@ -384,7 +420,7 @@ worker_actor::behavior_type worker(pointer self, std::shared_ptr<const worker_se
         turn_to_end(self);
       sync(self);
     },
-    [self](const look_again&) { sync(self); },
+    [self](const look_again&) { check_runtime(self); },
     [self](const references_changed&) {
       self->state.contents.unread = true;
       follow_contents(self);

@@ -142,6 +142,8 @@ void prepare_files(pointer self, runtime::preparation what,
     auto job = [machine = with.host, what = std::move(what)] { return machine->prepare(what); };
     kernel::run(*self, *with.files, std::move(job), write_deadline)
       .then([self, then](const result<void>& r) {
+        if (!r && r.error().reason == reason::timeout)
+          self->state.gave_up = true;
         then(r);
         self->state.contents.writes.pop_front();
         write_next(self);

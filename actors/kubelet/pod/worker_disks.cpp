@@ -29,7 +29,12 @@ void ask_mounter(pointer self, std::function<void(const result<mounting::volumes
   s.mounts.asked = self->now();
   s.mounts.released = false;
   self->ask(s.with->mounter, mounting::mount_volumes{s.object}, mounter_deadline)
-    .then(unless_outdated(self, std::move(then)));
+    .then([self, then = unless_outdated(self, std::move(then))](
+            const result<mounting::volumes_mounted>& r) mutable {
+      if (!r && (r.error().reason == reason::timeout || r.error().reason == reason::unavailable))
+        self->state.gave_up = true;
+      then(r);
+    });
 }
 
 } // namespace

@@ -114,7 +114,9 @@ void add_devices(pointer self, container_setup setup, std::function<void(contain
 } // namespace
 
 void prepare_early(pointer self, const std::function<void()>& then) {
+  self->state.awaits_api = true;
   auto write = [self, then] {
+    self->state.awaits_api = false;
     auto what = plan_early(self->state);
     if (!self->state.seen.containers.empty()) // its volumes have their files, which follow
       what.contents.clear();

@@ -84,6 +84,10 @@ struct state {
   bool untouched = false;  // no kubelet has had it: the runtime has nothing of it
   bool busy = false;       // between looking and the last step
   bool dirty = false;      // look again afterwards
+  bool stirred = false;    // likewise, but only for news of the runtime
+  bool settled = false;    // nothing is to do or to tell while the runtime shows `seen`
+  bool gave_up = false;    // on a job that may still leave files or mounts
+  bool awaits_api = false; // for its first tokens and references
   bool starting = false;   // the runtime is making a container: that is waited for
   bool interrupt = false;  // leave the remaining steps then: the pod is to end
   std::uint64_t epoch = 0; // continuations of an older one are void
@@ -94,7 +98,8 @@ struct state {
   std::map<std::string, runtime::image> images; // looked for while the sandbox was being made
   std::shared_ptr<const std::string> pulling;   // the image; its pull lasts while this is held
   std::map<std::string, std::string> words;     // termination messages by container id
-  std::string told;                             // the status the API has from us
+  std::string told;                             // the status the API has from us, until `object` has it
+  std::size_t told_print = 0;                   // its hash
   revision told_at{};                           // with which version of the object
   bool telling = false;
   bool hushed = false;
@@ -166,6 +171,8 @@ void act(pointer self, const container& c, const std::string& container_id, cons
 
 /// worker_status.cpp
 void tell_status(pointer self, const plan& next);
+/// Frees the text of what was told, once the object shows it.
+void drop_told(state& s);
 /// For a moment, that the pod is being made is not told: a quick start is one write, not three.
 void hush(pointer self);
 void note(pointer self, bool warning, std::string reason, std::string message,

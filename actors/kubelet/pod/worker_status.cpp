@@ -18,6 +18,7 @@ using json = nlohmann::json;
 
 constexpr auto message_deadline = 30s;
 constexpr auto quick_start = 500ms; // containerd takes 200 for a pod whose image is there
+constexpr unsigned most_hushes = 10; // of that length, while the start waits for a slow master
 
 constexpr const char* optional_fields[] = {"reason",
                                            "message",
@@ -116,7 +117,16 @@ bool contradicted(const state& s, const json& ours) {
                          });
 }
 
+bool is_last_words(const state& s, const std::string& text) {
+  return last_words(s).empty() ? std::hash<std::string>{}(text) == s.told_print
+                               : text == last_words(s);
+}
+
 void send(pointer self, json status);
+
+void tell_again(pointer self, duration in) {
+  self->after(in, resumed{[self] { sync(self); }});
+}
 
 void told(pointer self, const result<client::called>& r) {
   auto& s = self->state;
@@ -126,15 +136,17 @@ void told(pointer self, const result<client::called>& r) {
   auto why = r ? failure_in(r->answer) : std::optional(r.error());
   if (!why) {
     s.told = std::move(text);
+    s.told_print = std::hash<std::string>{}(s.told);
     s.told_at = r->answer.version;
+    drop_told(s);
     if (s.object->meta.version > s.told_at) // others wrote meanwhile, perhaps over it
-      self->after(0ns, look_again{});
+      tell_again(self, 0ns);
   } else if (why->reason == reason::not_found || why->reason == reason::conflict) {
     s.to_tell.clear(); // it is gone, or another one: the watch will say
-    self->after(s.with->follow_contents, look_again{}); // unless the write only lost a race
+    tell_again(self, s.with->follow_contents); // unless the write only lost a race
   } else if (s.to_tell.empty()) {
     kernel::trace::also_caused_by(s.to_tell_of);
-    self->after(1s, look_again{});
+    tell_again(self, 1s);
   }
   if (!s.to_tell.empty()) {
     kernel::trace::also_caused_by(s.to_tell_of);
@@ -183,7 +195,24 @@ void send(pointer self, json status) {
     .then([self](const result<client::called>& r) { told(self, r); });
 }
 
+/// A master that is slow to give a token is not helped by one more write.
+void end_hush_later(pointer self, unsigned left) {
+  self->after(quick_start, resumed{[self, left] {
+                auto& s = self->state;
+                if (s.awaits_api && left > 1)
+                  return end_hush_later(self, left - 1);
+                s.hushed = false;
+                if (auto next = std::exchange(s.untold, {}); next && !s.gone && !s.removed)
+                  tell_status(self, *next);
+              }});
+}
+
 } // namespace
+
+void drop_told(state& s) {
+  if (caught_up(s))
+    std::string{}.swap(s.told);
+}
 
 void tell_status(pointer self, const plan& next) {
   auto& s = self->state;
@@ -197,7 +226,7 @@ void tell_status(pointer self, const plan& next) {
               status_before(s), self->now());
   std::string text;
   api::append_tree(text, status);
-  if (text == last_words(s) && !contradicted(s, status))
+  if (is_last_words(s, text) && !contradicted(s, status))
     return;
   s.to_tell = std::move(text);
   s.to_tell_of = kernel::trace::current_cause();
@@ -206,14 +235,8 @@ void tell_status(pointer self, const plan& next) {
 }
 
 void hush(pointer self) {
-  if (std::exchange(self->state.hushed, true))
-    return;
-  self->after(quick_start, resumed{[self] {
-                auto& s = self->state;
-                s.hushed = false;
-                if (auto next = std::exchange(s.untold, {}); next && !s.gone && !s.removed)
-                  tell_status(self, *next);
-              }});
+  if (!std::exchange(self->state.hushed, true))
+    end_hush_later(self, most_hushes);
 }
 
 namespace {

@@ -22,8 +22,15 @@ constexpr duration open_every = 50ms;
 constexpr duration knock_every = 500ms; // while the masters refuse, or are away
 constexpr duration hollow_hurry = 1s;   // thousands may be waiting for a master
 constexpr duration hollow_housekeeping = 3 * client::inform_every;
-constexpr duration hollow_log_period = 24h; // their pods have no logs
 constexpr std::size_t hollow_counted_events = 32;
+
+/// A simulated machine never blocks, so no thread needs to wake for its jobs.
+struct at_once final : kernel::blocking_pool {
+  bool post(std::function<void()> job) override {
+    job();
+    return true;
+  }
+};
 
 /// What all hollow nodes of a process are made of.
 struct mould {
@@ -69,7 +76,6 @@ kernel::child hollow_node(const kernel::process_ptr& process, const mould& of,
   k.runtime_name = "simulated";
   k.hurry = hollow_hurry;
   k.housekeeping = hollow_housekeeping;
-  k.log_period = hollow_log_period;
   k.counted_events = hollow_counted_events;
   auto tree = kubelet::assemble(process, std::move(k)).tree;
   const client::informer_settings watch{.what = kubelet::pods_of(name), .servers = {api.handle()}};
@@ -138,6 +144,7 @@ std::vector<kernel::child> hollow_nodes(const kernel::process_ptr& process,
   const kubelet::referenced::keeper_settings keeps{
     .api = like.api, .poll = std::max<duration>(like.follow_contents, 1s)};
   like.references = references.handle();
+  like.files = std::make_shared<at_once>();
   opener_state first;
   first.process = process;
   first.api = like.api;

@@ -131,7 +131,6 @@ private:
     kernel::make_blocking_pool("files", 2, most_waiting);
   std::shared_ptr<kernel::blocking_pool> network_pool_ = kernel::make_blocking_pool("network", 1);
   std::shared_ptr<kernel::blocking_pool> logs_ = kernel::make_elastic_pool("logs", most_readers);
-  std::shared_ptr<kernel::blocking_pool> hollow_pool_; // null: there are no hollow nodes
   network::drivers network_;
   names::started dns_;
   kubelet::recorder_actor recorder_; // the kubelet's, once that is assembled
@@ -312,7 +311,8 @@ result<kernel::tree> node::kubelet_tree() {
      .spawn = [reads](const kernel::place& at) { return usage::spawn_meter(at, reads); },
      .slot = meter_.slot()});
   parts.tree.children.push_back(
-    cordon_keeper({with_.name, with_.data_dir, nodes_.handle(), parts.boards, files_}));
+    cordon_keeper({with_.name, with_.data_dir, nodes_.handle(), parts.boards, parts.node_version,
+                   files_}));
   kubelet::gate_settings admits{.node = with_.name, .api = api_.handle()};
   parts.tree.children.push_back(
     {.name = "gate",
@@ -362,7 +362,6 @@ kernel::child node::names_child() {
 result<std::vector<kernel::child>> node::hollow_children() {
   auto like = wishes_.values;
   like.api = api_;
-  like.files = hollow_pool_ = kernel::make_blocking_pool("hollow", 1, 2 * with_.hollow + most_waiting);
   OR_RETURN(like.machine, kubelet_.machine()->facts());
   return hollow_nodes(host_.process(), with_, std::move(like), masters_->servers());
 }

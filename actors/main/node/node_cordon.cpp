@@ -44,6 +44,7 @@ void note_cordon(cordon_state& s, const client::informed::news& news) {
   for (const auto& e : news.events) {
     if (!e.of || e.of->meta.name != s.with.node)
       continue;
+    s.with.version->set(e.of->meta.version);
     const bool cordoned = api::peek_raw(*e.of->body, {"spec", "unschedulable"}) == "true";
     if (cordoned == s.with.boards->cordoned.get())
       continue;

@@ -14,6 +14,7 @@ struct cordon_dependencies {
   std::string data_dir;
   client::informer_actor nodes;
   std::shared_ptr<kubelet::node_boards> boards;
+  std::shared_ptr<board<revision>> version; // of the Node, as the watch has it
   std::shared_ptr<kernel::blocking_pool> files;
 };
 

@@ -49,6 +49,7 @@ result<void> node_kubelet::use_machine(kubelet::settings& k) {
   k.apparmor = runtime::examine_machine().apparmor;
   k.starts = engine::turns{with_.starts_per_core * k.machine.cpus};
   k.allowed_sysctls = with_.allowed_sysctls;
+  k.watch_logs = stream::watch_logs;
   if (!k.systemd_cgroups) {
     CHECK_RETURN(runtime::make_cgroup(k.cgroup_root));
   }

@@ -96,6 +96,9 @@ node_rewiring counted_node(ledger& book) {
     k.resync = defaults.resync;
     k.status_report = 1h; // it would fall into some phase; the phase `node` measures such a change
     k.node.max_pods = 999;
+    k.watch_logs = [](const std::string&, std::uint64_t) { // no container writes
+      return stream::log_watch{[] { return std::set<std::string>{}; }};
+    };
     k.mounts = k.files = book.counted(k.files);
     k.probes = book.counted(k.probes);
   };

@@ -16,7 +16,7 @@ constexpr duration phase_length = 60s; // a multiple of the actors' periods
 constexpr duration between_changes = 5s;
 constexpr std::size_t changes_in_phase = 10;
 constexpr std::size_t daemon_changes = 3; // the smallest cluster has no more nodes
-constexpr duration calm_down = 70s;       // after the setup: the next relist still sees its starts
+constexpr duration calm_down = 70s;       // after the setup: a new node reads and lists more
 constexpr duration done_within = 5min;
 
 api::request request_of(api::verb verb, const std::string& resource, const std::string& name = {},

@@ -79,6 +79,7 @@ public:
     s.log_bytes = 128U << 10;
     s.log_files = 3;
     s.log_period = 500ms;
+    s.watch_logs = stream::watch_logs;
     s.cgroup_root = test_node::cgroup();
     s.api = spawn_api(at("api"), api_);
     s.pod_informer = testing::spawn_informer(at("pods"), api_, "pods");

@@ -43,10 +43,29 @@ TEST_CASE("kubelet: a node that another marked Unknown says again that it is Rea
         return c["status"].get<std::string>();
     return std::string{};
   };
+  auto mark = [&] {
+    auto marked = *n.api->find("nodes//n1");
+    for (auto& c : marked["status"]["conditions"])
+      c["status"] = "Unknown";
+    n.api->put("nodes", std::move(marked));
+  };
   REQUIRE(n.until([&] { return ready() == "True"; }, 5s));
-  for (auto& c : n.api->objects.at("nodes//n1")["status"]["conditions"])
-    c["status"] = "Unknown";
-  CHECK(n.until([&] { return ready() == "True"; }, 15s));
+  for (int i = 0; i < 6; ++i) { // at any look
+    n.world.advance(2min + i * 10s);
+    mark();
+    n.node_version->set(static_cast<revision>(n.api->version));
+    CHECK_MESSAGE(n.until([&] { return ready() == "True"; }, 11s), "the watch has shown it");
+    n.world.advance(2min + i * 10s);
+    n.api->forbids = [](const api::request& asked) { return asked.resource == "leases"; };
+    n.world.advance(40s);
+    n.api->forbids = nullptr;
+    n.world.advance(5s);
+    mark();
+    CHECK_MESSAGE(n.until([&] { return ready() == "True"; }, 11s), "its lease had a gap");
+    n.world.advance(2min + i * 10s);
+    mark();
+    CHECK_MESSAGE(n.until([&] { return ready() == "True"; }, 61s), "nothing has told of it");
+  }
 }
 
 TEST_CASE("kubelet: a projected token is there before its container, and renewed at four fifths") {

@@ -66,6 +66,8 @@ TEST_CASE("kubelet: a log that the runtime does not open anew gets its name back
   for (auto away : {false, true}) {
     CAPTURE(away);
     node n;
+    n.create("p", plain);
+    n.machine->long_logs = {"uid-p"};
     stream::rotated_log log{"c1", "/logs/a/0.log", "/logs/a/0.log.1"};
     auto moved = false;
     n.machine->rotate = [&] {

@@ -41,7 +41,11 @@ struct showing_host : runtime::host {
     return what.groups.empty() ? result<void>() : limiting;
   }
   result<void> limiting; // what comes of giving limits to groups
-  result<void> clean(const runtime::remains&) override { return {}; }
+  std::set<std::string> cleaned; // uids
+  result<void> clean(const runtime::remains& what) override {
+    cleaned.insert(what.logs.uid);
+    return {};
+  }
   result<runtime::machine_facts> facts() override { return facts_of; }
   std::string words; // of every container that has ended
   std::vector<std::string> removed_logs;
@@ -53,6 +57,14 @@ struct showing_host : runtime::host {
     return rotate ? rotate() : std::vector<stream::rotated_log>{};
   }
   std::function<std::vector<stream::rotated_log>()> rotate; // unset: no log is too long
+  std::set<std::string> long_logs;                          // uids of pods, each told once
+  std::set<std::string> on_disk;                            // likewise, of their directories
+  int listings = 0;                                         // of those
+  std::vector<std::string> pods_in(const std::string&) override {
+    ++listings;
+    auto all = std::exchange(on_disk, {});
+    return {all.begin(), all.end()};
+  }
   std::vector<stream::rotated_log> restored;
   result<void> restore_log(const stream::rotated_log& log) override {
     restored.push_back(log);
@@ -101,12 +113,16 @@ struct node {
                  .architecture = "amd64"};
     machine = std::make_shared<showing_host>(s.machine);
     s.host = machine;
+    s.watch_logs = [of = machine](const std::string&, std::uint64_t) {
+      return stream::log_watch{[of] { return std::exchange(of->long_logs, {}); }};
+    };
     s.network = network;
     s.pulls = pulls;
     s.starts = engine::turns{starts};
     s.files = world.world.make_pool(world.process, 2);
     s.probes = world.world.make_pool(world.process, 4);
     auto parts = assemble(world.process, s);
+    node_version = parts.node_version;
     root = kernel::spawn_supervisor(world.at("kubelet"), parts.tree);
   }
 
@@ -153,6 +169,7 @@ struct node {
   std::shared_ptr<std::shared_ptr<fake::driver>> runtime;
   std::shared_ptr<showing_host> machine;
   std::shared_ptr<board<std::string>> network = std::make_shared<board<std::string>>();
+  std::shared_ptr<board<revision>> node_version;
   kernel::supervisor_actor root;
 };
 
