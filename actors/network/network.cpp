@@ -47,7 +47,7 @@ struct network_state {
   source nodes;
   lane rules;
   lane pods;
-  netd::podnet_plan shown_pods;
+  bool pods_ready = false;
   std::uint64_t healed = 0;
 };
 using pointer = kernel::self_ptr<network_interface, network_state>;
@@ -132,19 +132,19 @@ void work_on_pods(pointer self) {
   auto& s = self->state;
   if (!s.with.drivers.pods || !s.known->nodes_known())
     return;
-  auto in_place = s.pods.done != 0 && !s.pods.due && s.pods.failure.empty();
-  if (!s.known->take_nodes_changed() && in_place)
+  auto changes = s.known->take_nodes();
+  if (changes.empty() && !s.pods.due && s.pods.failure.empty())
     return;
-  auto plan = std::make_shared<const netd::podnet_plan>(s.known->pods());
-  if (in_place && *plan == s.shown_pods)
-    return;
+  auto shared = std::make_shared<const netd::node_changes>(std::move(changes));
   begin(s.pods);
   kernel::run(
-    *self, *s.with.pool, [pods = s.with.drivers.pods, plan] { return pods->apply(*plan); },
+    *self, *s.with.pool, [pods = s.with.drivers.pods, shared] { return pods->apply(*shared); },
     s.with.within)
-    .then([self, plan](const result<void>& done) {
+    .then([self, shared, has_subnet = s.known->has_subnet()](const result<void>& done) {
       if (done)
-        self->state.shown_pods = *plan;
+        self->state.pods_ready = has_subnet;
+      else
+        self->state.known->put_back(*shared);
       finish(self, lane_id::pods, done);
     });
 }
@@ -201,7 +201,7 @@ described describe_state(const network_state& s) {
   return {.rule_changes = s.rules.done,
           .pod_changes = s.pods.done,
           .healed = s.healed,
-          .pods_ready = s.shown_pods.self.has_value(),
+          .pods_ready = s.pods_ready,
           .rules_failure = s.rules.failure,
           .pods_failure = s.pods.failure};
 }

@@ -14,7 +14,7 @@ void picture::note(kind of, const std::vector<api::event>& events, bool whole) {
   switch (of) {
   case kind::services: services_known_ = true; break;
   case kind::slices: slices_known_ = true; break;
-  case kind::nodes: nodes_known_ = nodes_changed_ = true; break;
+  case kind::nodes: nodes_known_ = true; break;
   }
 }
 
@@ -36,12 +36,14 @@ void picture::note_one(kind of, const api::event& e) {
       routes_.set_zone(zone == e.of->meta.labels.end() ? std::string{} : zone->second);
     }
     gone ? routes_.remove_node(e.of->meta.name) : routes_.put_node(*e.of);
-    if (auto network = gone ? std::nullopt : netd::network_of(*e.of))
-      nodes_changed_ |= std::exchange(nodes_[e.of->meta.name], *network) != *network;
-    else
-      nodes_changed_ |= nodes_.erase(e.of->meta.name) != 0;
+    put_node(e.of->meta.name, gone ? std::nullopt : netd::network_of(*e.of));
     break;
   }
+}
+
+void picture::put_node(const std::string& name, std::optional<netd::node_network> now) {
+  if (now ? std::exchange(nodes_[name], *now) != *now : nodes_.erase(name) != 0)
+    nodes_left_.nodes[name] = std::move(now);
 }
 
 void picture::forget_others(kind of, const std::vector<api::event>& present) {
@@ -60,7 +62,9 @@ void picture::forget_others(kind of, const std::vector<api::event>& present) {
         routes_.remove_slice(key);
     break;
   case kind::nodes:
-    std::erase_if(nodes_, [&](const auto& n) { return !keys.contains(n.first); });
+    for (auto at = nodes_.begin(); at != nodes_.end();)
+      if (const auto name = (at++)->first; !keys.contains(name))
+        put_node(name, std::nullopt);
     for (const auto& name : routes_.nodes())
       if (!keys.contains(name))
         routes_.remove_node(name);
@@ -68,9 +72,14 @@ void picture::forget_others(kind of, const std::vector<api::event>& present) {
   }
 }
 
-netd::podnet_plan picture::pods() const {
-  effort::visited(nodes_.size());
-  return plan_pod_network(node_, nodes_);
+void picture::put_back(netd::node_changes failed) {
+  nodes_left_.nodes.merge(failed.nodes); // what came later stays
+  nodes_left_.whole = nodes_left_.whole || failed.whole;
+}
+
+bool picture::has_subnet() const {
+  const auto self = nodes_.find(node_.node);
+  return self != nodes_.end() && netd::is_pod_subnet(node_, self->second.pod_cidr);
 }
 
 netd::route_changes picture::take_rules() {

@@ -34,23 +34,27 @@ public:
   void put_back(const netd::route_changes& failed);
 
   bool nodes_known() const { return nodes_known_; }
-  /// Whether `pods` may differ since the last call. Most changes of a Node do not concern it.
-  bool take_nodes_changed() { return std::exchange(nodes_changed_, false); }
-  netd::podnet_plan pods() const;
+  /// What the pod network must do next; the first time it is the whole. Most changes of a Node do
+  /// not concern it.
+  netd::node_changes take_nodes() { return std::exchange(nodes_left_, {}); }
+  void put_back(netd::node_changes failed);
+  /// This node has an address, and a subnet of the cluster's.
+  bool has_subnet() const;
 
 private:
   void note_one(kind of, const api::event& e);
+  void put_node(const std::string& name, std::optional<netd::node_network> now);
   void forget_others(kind of, const std::vector<api::event>& present);
 
   netd::podnet_options node_;
   netd::route_table routes_;
   netd::stand_in stand_in_;
   netd::route_changes left_{.services = {}, .whole = true};
-  std::map<std::string, netd::node_network> nodes_;
+  netd::node_networks nodes_;
+  netd::node_changes nodes_left_{.nodes = {}, .whole = true};
   bool services_known_ = false;
   bool slices_known_ = false;
   bool nodes_known_ = false;
-  bool nodes_changed_ = false;
 };
 
 } // namespace troupe::network

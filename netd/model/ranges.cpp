@@ -34,4 +34,12 @@ std::string joined(const std::vector<std::string>& all, const std::string& betwe
   return out;
 }
 
+std::string first_of(std::vector<std::string> all) {
+  if (all.size() > most_named) {
+    all.resize(most_named);
+    all.emplace_back("more");
+  }
+  return joined(all);
+}
+
 } // namespace troupe::netd

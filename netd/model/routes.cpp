@@ -20,16 +20,6 @@ std::set<endpoint> places_of(const served_slice& slice) {
 
 std::string namespace_of(const std::string& key) { return key.substr(0, key.find('/')); }
 
-std::set<ended_way> udp_ways(const std::vector<service_route>& routes) {
-  std::set<ended_way> out;
-  for (const auto& r : routes)
-    if (r.over == protocol::udp)
-      for (const auto& w : r.ways)
-        for (const auto& e : w.endpoints)
-          out.insert({.address = w.address, .port = w.port, .to = e});
-  return out;
-}
-
 std::set<std::string> keys_of(const auto& map) {
   std::set<std::string> out;
   for (const auto& [key, value] : map)
@@ -59,24 +49,6 @@ void route_changes::add(route_changes newer) {
     services[key] = std::move(routes);
 }
 
-std::set<ended_way> ended_ways(const std::vector<service_route>& before,
-                               const std::vector<service_route>& after) {
-  auto out = udp_ways(before);
-  auto now = udp_ways(after);
-  auto served = [](const std::set<ended_way>& ways, const ended_way& like) {
-    auto at = ways.lower_bound({.address = like.address, .port = like.port, .to = {}});
-    return at != ways.end() && at->address == like.address && at->port == like.port;
-  };
-  std::set<ended_way> begun;
-  for (const auto& w : now)
-    if (!served(out, w))
-      begun.insert({.address = w.address, .port = w.port, .to = {}});
-  for (const auto& w : now)
-    out.erase(w);
-  out.merge(begun);
-  return out;
-}
-
 void route_table::put_service(const api::object& o) {
   auto key = key_of(o);
   auto view = served_service::from(o);
@@ -100,15 +72,16 @@ void route_table::put_slice(const api::object& o) {
   if (key == masters_slice)
     claims_.put_machine(key, places_of(*made));
   touched_.insert(made->of);
-  slices_of_[made->of].insert(key);
-  slices_[std::move(key)] = std::move(*made);
+  auto shared = std::make_shared<const served_slice>(std::move(*made));
+  slices_of_[shared->of][key] = shared;
+  slices_[std::move(key)] = std::move(shared);
 }
 
 void route_table::remove_slice(const std::string& key) {
   auto found = slices_.find(key);
   if (found == slices_.end())
     return;
-  const auto& of = found->second.of;
+  const auto& of = found->second->of;
   touched_.insert(of);
   auto siblings = slices_of_.find(of);
   siblings->second.erase(key);
@@ -140,9 +113,9 @@ void route_table::set_zone(const std::string& zone) {
     return;
   here_.zone = zone;
   for (const auto& [key, s] : slices_)
-    for (const auto& some : s.members)
+    for (const auto& some : s->members)
       if (std::ranges::any_of(some, [](const auto& m) { return !m.zones.empty(); }))
-        touched_.insert(s.of);
+        touched_.insert(s->of);
 }
 
 /// An empty `message`: there is none for that reason any more.
@@ -164,13 +137,15 @@ bool route_table::build(const std::string& key) {
   auto room = std::clamp(most_per_namespace - account.sum, always_served, most_per_service);
   auto known = services_.find(key);
   sized_routes made;
+  std::vector<served_slice_ptr> slices;
   if (known != services_.end()) {
-    std::vector<const served_slice*> slices;
-    if (auto names = slices_of_.find(key); names != slices_of_.end())
-      for (const auto& name : names->second)
-        slices.push_back(&slices_.at(name));
-    made = routes_of(*known->second, slices, here_, room);
+    if (auto its = slices_of_.find(key); its != slices_of_.end())
+      for (const auto& [name, slice] : its->second)
+        slices.push_back(slice);
+    made = routes_of(*known->second, slices, here_, room, kept_[key]);
   }
+  if (slices.size() < 2) // beginning again costs one slice too
+    kept_.erase(key);
   if (made.size > always_served)
     account.sum += account.charged[key] = made.size;
   if (!made.objection.empty()) {

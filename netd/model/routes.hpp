@@ -8,7 +8,7 @@
 
 #include "config/api/object.hpp"
 #include "netd/model/claims.hpp"
-#include "netd/model/ways.hpp"
+#include "netd/model/port_endpoints.hpp"
 
 #include <compare>
 #include <cstdint>
@@ -30,18 +30,6 @@ struct route_changes {
   /// Puts `newer`, which came later, on top of these.
   void add(route_changes newer);
 };
-
-/// A way that UDP packets took and do not take any more. The kernel remembers where a flow goes, so
-/// a sender that keeps its port would go on to the endpoint that went; or to nobody, though there
-/// is an endpoint by now.
-struct ended_way {
-  std::string address; // empty: by a node port, at any address of this node
-  std::uint16_t port = 0;
-  endpoint to; // without an address: nobody
-  auto operator<=>(const ended_way&) const = default;
-};
-std::set<ended_way> ended_ways(const std::vector<service_route>& before,
-                               const std::vector<service_route>& after);
 
 /// Why a node does not serve a Service as it asks.
 struct objection {
@@ -107,8 +95,9 @@ private:
   node_place here_;
   claims claims_;
   std::map<std::string, std::shared_ptr<const served_service>> services_;
-  std::map<std::string, served_slice> slices_;
-  std::map<std::string, std::set<std::string>> slices_of_; // Service -> its slices
+  std::map<std::string, served_slice_ptr> slices_;
+  std::map<std::string, std::map<std::string, served_slice_ptr>> slices_of_; // by Service
+  std::map<std::string, std::vector<port_endpoints>> kept_; // of Services with several slices
   std::map<std::string, service_routes> routes_;           // as last taken; never empty ones
   std::set<std::string> touched_;                          // Services to look at again
   std::map<std::string, rule_account> accounts_;           // by namespace

@@ -3,6 +3,7 @@
 
 #include "config/base/clock.hpp"
 #include "config/base/ip_range.hpp"
+#include "netd/model/endpoint_set.hpp"
 
 #include <compare>
 #include <cstdint>
@@ -16,17 +17,11 @@ namespace troupe::netd {
 enum class protocol : std::uint8_t { tcp, udp, sctp };
 std::string_view text(protocol p); // "tcp"
 
-struct endpoint {
-  std::string ip;
-  std::uint16_t port = 0;
-  auto operator<=>(const endpoint&) const = default;
-};
-
 /// Where packets come in, and to whom they go.
 struct way {
   std::string address; // canonical; empty: any address of this node
   std::uint16_t port = 0;
-  std::vector<endpoint> endpoints; // sorted, each once
+  endpoint_set endpoints;
   /// Only for senders that are neither pods nor this node; such a way goes before the others.
   bool for_outside = false;
   /// Endpoints see this node's address, so that answers come back by it.

@@ -1,6 +1,7 @@
 #include "netd/model/ways.hpp"
 
 #include "config/api/views/endpoint_slice.hpp"
+#include "netd/model/port_endpoints.hpp"
 #include "netd/model/service.hpp"
 
 #include <algorithm>
@@ -10,8 +11,6 @@
 
 namespace troupe::netd {
 namespace {
-
-using member = served_slice::member;
 
 constexpr std::size_t sticky_weight = 3; // entries for an endpoint that clients come back to
 constexpr std::size_t range_weight = 10; // for a source range: sets of intervals are slow to fill
@@ -24,69 +23,27 @@ protocol protocol_of(std::string_view name) {
   return name == "UDP" ? protocol::udp : name == "SCTP" ? protocol::sctp : protocol::tcp;
 }
 
-struct candidate {
-  const member* is;
-  std::uint16_t port;
-};
-using candidates = std::vector<candidate>;
-
 /// The slices that have one port of the Service, each with its number there.
 struct port_backing {
-  std::vector<std::pair<const served_slice*, std::uint16_t>> slices;
+  std::vector<port_endpoints::share> slices;
   std::size_t members = 0;
 
-  /// At most `most`; `turn` says where among equals they begin.
-  candidates some(std::size_t most, std::size_t turn) const {
-    candidates out;
+  /// Takes at most `most` members; `turn` says where among equals they begin.
+  void take(std::size_t most, std::size_t turn) {
     for (std::size_t kind = 0; kind < std::tuple_size_v<decltype(served_slice::members)>; ++kind)
-      for (std::size_t s = 0; s < slices.size() && out.size() < most; ++s) {
-        const auto& [slice, number] = slices[(turn + s) % slices.size()];
-        const auto& all = slice->members.at(kind);
-        for (std::size_t m = 0; m < all.size() && out.size() < most; ++m)
-          out.push_back({&all[(turn + m) % all.size()], number});
+      for (std::size_t s = 0; s < slices.size(); ++s) {
+        auto& one = slices[(turn + s) % slices.size()];
+        one.taken.at(kind) = std::min(most, one.slice->members.at(kind).size());
+        most -= one.taken.at(kind);
       }
-    return out;
   }
 };
 
-template <class Keep> candidates those(candidates all, Keep keep) {
-  std::erase_if(all, [&](const candidate& c) { return !keep(*c.is); });
-  return all;
-}
-
-/// Those that are ready; when none is, those that still serve.
-std::vector<endpoint> usable(const candidates& all) {
-  bool any = std::ranges::any_of(all, [](const candidate& c) { return c.is->ready; });
-  std::vector<endpoint> out;
-  for (const auto& c : all)
-    if (c.is->ready == any)
-      out.push_back({c.is->ip, c.port});
-  std::sort(out.begin(), out.end());
-  out.erase(std::unique(out.begin(), out.end()), out.end());
-  return out;
-}
-
-/// Those that are meant for this node or its zone, as long as hints say so of all: else the few
-/// with hints would get everything.
-std::vector<endpoint> near(const candidates& all, const node_place& here) {
-  auto ready = those(all, [](const member& m) { return m.ready; });
-  auto meant = [&](std::vector<std::string> member::*hints, const std::string& whom) {
-    if (std::ranges::any_of(ready, [&](const candidate& c) { return (c.is->*hints).empty(); }))
-      return candidates{};
-    return those(ready,
-                 [&](const member& m) { return std::ranges::binary_search(m.*hints, whom); });
-  };
-  for (const auto& some : {meant(&member::nodes, here.name), meant(&member::zones, here.zone)})
-    if (!some.empty())
-      return usable(some);
-  return usable(all);
-}
-
 /// What the fields of a Service mean for one of its ports. Not `outer`: for its cluster IP alone.
 std::vector<way> ways_of(const served_service& s, const views::service_port& p,
-                         const candidates& all, const node_place& here, bool outer) {
-  auto near_ones = near(all, here);
-  auto local = usable(those(all, [](const member& m) { return m.local; }));
+                         const port_endpoints& all, bool outer) {
+  const auto& near_ones = all.near();
+  const auto& local = all.local();
   auto port = port_number(p.port);
   std::vector<way> out;
   out.push_back({.address = s.cluster_ip,
@@ -118,12 +75,12 @@ std::vector<way> ways_of(const served_service& s, const views::service_port& p,
   return out;
 }
 
-health_port health_of(const served_service& s, const std::vector<const served_slice*>& slices) {
+health_port health_of(const served_service& s, const std::vector<served_slice_ptr>& slices) {
   auto port = port_number(s.health_port);
   if (s.type != "LoadBalancer" || !s.external_local || port == 0)
     return {};
   std::set<std::string_view> here;
-  for (const auto* slice : slices)
+  for (const auto& slice : slices)
     for (const auto& m : slice->members.front())
       here.insert(m.ip);
   return {.port = port, .endpoints = here.size()};
@@ -131,16 +88,16 @@ health_port health_of(const served_service& s, const std::vector<const served_sl
 
 /// For each port of the Service, in their order.
 std::vector<port_backing> backings_of(const served_service& s,
-                                      const std::vector<const served_slice*>& slices) {
+                                      const std::vector<served_slice_ptr>& slices) {
   std::map<std::pair<std::string_view, protocol>, std::size_t> places;
   for (std::size_t i = 0; i < s.ports.size(); ++i)
     places.emplace(
       std::pair<std::string_view, protocol>{s.ports[i].name, protocol_of(s.ports[i].protocol)}, i);
   std::vector<port_backing> out(s.ports.size());
-  for (const auto* slice : slices)
+  for (const auto& slice : slices)
     for (const auto& p : slice->ports)
       if (auto at = places.find({p.name, p.over}); at != places.end() && p.number != 0) {
-        out[at->second].slices.emplace_back(slice, p.number);
+        out[at->second].slices.push_back({.slice = slice, .port = p.number});
         for (const auto& some : slice->members)
           out[at->second].members += some.size();
       }
@@ -185,8 +142,8 @@ std::optional<served_slice> served_slice::from(const api::object& o, const std::
   return out;
 }
 
-sized_routes routes_of(const served_service& s, const std::vector<const served_slice*>& slices,
-                       const node_place& here, std::size_t room) {
+sized_routes routes_of(const served_service& s, const std::vector<served_slice_ptr>& slices,
+                       const node_place& here, std::size_t room, std::vector<port_endpoints>& kept) {
   auto backings = backings_of(s, slices);
   auto most = room; // no port can have more endpoints
   sized_routes out;
@@ -194,6 +151,7 @@ sized_routes routes_of(const served_service& s, const std::vector<const served_s
   auto outer = entries_of(s, backings, 1, true) <= room;
   if (entries_of(s, backings, 1, outer) > room) {
     out.objection = "It is not served";
+    kept.clear();
     return out;
   }
   if (out.wanted > room) {
@@ -205,14 +163,17 @@ sized_routes routes_of(const served_service& s, const std::vector<const served_s
   }
   out.size = entries_of(s, backings, most, outer);
   auto health = health_of(s, slices);
-  auto turn = std::hash<std::string>{}(here.name) / 2; // so that adding to it cannot overflow
-  for (std::size_t i = 0; i < s.ports.size(); ++i)
+  kept.resize(s.ports.size());
+  for (std::size_t i = 0; i < s.ports.size(); ++i) {
+    backings[i].take(most, port_endpoints::turn_of(here));
+    kept[i].follow(std::move(backings[i].slices), here);
     if (const auto& p = s.ports[i]; port_number(p.port) != 0)
       out.routes.push_back({.name = s.meta.ns + '/' + s.meta.name + ':' + p.name,
                             .over = protocol_of(p.protocol),
                             .sticky_seconds = s.sticky_seconds,
-                            .ways = ways_of(s, p, backings[i].some(most, turn), here, outer),
+                            .ways = ways_of(s, p, kept[i], outer),
                             .health = health});
+  }
   return out;
 }
 

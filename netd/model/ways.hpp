@@ -9,6 +9,7 @@
 
 namespace troupe::netd {
 
+class port_endpoints;
 struct served_service;
 
 /// An EndpointSlice of IPv4 addresses, as one node sees it.
@@ -33,6 +34,7 @@ struct served_slice {
   /// Nothing: it cannot be read, has other addresses, or names no Service.
   static std::optional<served_slice> from(const api::object& o, const std::string& node);
 };
+using served_slice_ptr = std::shared_ptr<const served_slice>;
 
 struct node_place {
   std::string name;
@@ -49,8 +51,11 @@ struct sized_routes {
 
 /// The routes of a Service in at most `room` entries. Where they would be more, each port gets only
 /// some of its endpoints, other ones on each node. Where one endpoint each is too much, only the
-/// cluster IP is served; where even that is, nothing. Takes time by its input and `room`.
-sized_routes routes_of(const served_service& s, const std::vector<const served_slice*>& slices,
-                       const node_place& here, std::size_t room);
+/// cluster IP is served; where even that is, nothing.
+///
+/// `kept` is empty, or as an earlier call for this node left it. Only the members of the slices that
+/// have changed since then are looked at.
+sized_routes routes_of(const served_service& s, const std::vector<served_slice_ptr>& slices,
+                       const node_place& here, std::size_t room, std::vector<port_endpoints>& kept);
 
 } // namespace troupe::netd

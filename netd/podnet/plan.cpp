@@ -46,13 +46,13 @@ bool contains(const subnet& outer, const subnet& inner) {
   return inner.bits >= outer.bits && (inner.base & outer.mask()) == outer.base;
 }
 
+} // namespace
+
 bool is_pod_subnet(const podnet_options& o, const std::string& text) {
   auto cluster = parse_subnet(o.cluster_cidr);
   auto one = parse_subnet(text);
   return cluster && one && contains(*cluster, *one);
 }
-
-} // namespace
 
 std::optional<node_network> network_of(const api::object& node) {
   auto view = views::node::from(node);
@@ -69,21 +69,24 @@ std::optional<node_network> network_of(const api::object& node) {
                       .shows_gateway = views::find(view->conditions, "MachineProblem") != nullptr};
 }
 
-podnet_plan plan_pod_network(const podnet_options& o,
-                             const std::map<std::string, node_network>& nodes) {
+std::optional<host::route> route_to_pods(const podnet_options& o,
+                                         const std::optional<node_network>& self,
+                                         const std::string& name, const node_network& n) {
+  if (name == o.node || !is_pod_subnet(o, n.pod_cidr)
+      || (self && (n.address == self->address || n.pod_cidr == self->pod_cidr)))
+    return std::nullopt;
+  return host::route{.destination = n.pod_cidr, .via = n.address, .device = o.device};
+}
+
+podnet_plan plan_pod_network(const podnet_options& o, const node_networks& nodes) {
   podnet_plan out;
-  out.nodes = nodes;
-  std::set<std::string> taken; // should a subnet ever be given twice: ours, then the first by name
   if (auto self = nodes.find(o.node);
-      self != nodes.end() && is_pod_subnet(o, self->second.pod_cidr)) {
+      self != nodes.end() && is_pod_subnet(o, self->second.pod_cidr))
     out.self = self->second;
-    taken.insert(self->second.pod_cidr);
-  }
-  for (const auto& [name, n] : nodes) {
-    bool here = name == o.node || (out.self && n.address == out.self->address);
-    if (!here && is_pod_subnet(o, n.pod_cidr) && taken.insert(n.pod_cidr).second)
-      out.routes.push_back({.destination = n.pod_cidr, .via = n.address, .device = o.device});
-  }
+  std::set<std::string> taken;
+  for (const auto& [name, n] : nodes)
+    if (auto route = route_to_pods(o, out.self, name, n); route && taken.insert(n.pod_cidr).second)
+      out.routes.push_back(std::move(*route));
   return out;
 }
 

@@ -24,8 +24,15 @@ struct node_network {
   bool shows_gateway = false; // to other segments, also without pods; versions up to 7f46e51 do not
   bool operator==(const node_network&) const = default;
 };
+using node_networks = std::map<std::string, node_network>; // by name
 /// Nothing while the Node has no address or no subnet yet, or one that is not IPv4.
 std::optional<node_network> network_of(const api::object& node);
+
+struct node_changes {
+  std::map<std::string, std::optional<node_network>> nodes; // nothing: it has no network any more
+  bool whole = false;                                       // nodes that are not named have none
+  bool empty() const { return nodes.empty() && !whole; }
+};
 
 struct podnet_options {
   std::string node;         // this one's name
@@ -40,17 +47,26 @@ struct podnet_options {
   std::vector<std::string> plugins{"/usr/lib/cni", "/opt/cni/bin", "/usr/libexec/cni"}; // of CNI
 };
 
-/// What this node must have; of all nodes by name.
+/// A network without host bits within cluster_cidr.
+bool is_pod_subnet(const podnet_options& o, const std::string& text);
+
+/// What this node must have.
 struct podnet_plan {
   std::optional<node_network> self; // nothing: this node's subnet is not known yet
-  std::vector<host::route> routes;  // to the subnets of the others, by their names
-  std::map<std::string, node_network> nodes{}; // that it was made of
+  std::vector<host::route> routes;  // to the subnets of the others
   bool waits = false;  // no first pod may start: the runtime gets no configuration if it has none
   bool yields = false; // the subnet is somebody else's: the bridge has no address
+  bool whole = true;   // else the routes of earlier plans stay, but for those in `gone`
+  std::vector<std::string> gone{}; // destinations
   bool operator==(const podnet_plan&) const = default;
 };
-podnet_plan plan_pod_network(const podnet_options& o,
-                             const std::map<std::string, node_network>& nodes);
+/// The route to the pods of the node `name`, unless another node has that subnet too. Nothing if
+/// the subnet is not the cluster's, or if the node shares its name, address or subnet with `self`.
+std::optional<host::route> route_to_pods(const podnet_options& o,
+                                         const std::optional<node_network>& self,
+                                         const std::string& name, const node_network& n);
+/// Whole, with the routes in the order of the nodes' names. Of nodes with one subnet the first has it.
+podnet_plan plan_pod_network(const podnet_options& o, const node_networks& nodes);
 
 /// The CNI configuration list (plugins bridge with host-local, portmap) for the pods of this node.
 /// Without `gateway` the bridge gets no address.

@@ -109,32 +109,48 @@ result<void> host_gateway::set_routes(const std::vector<host::route>& wanted) {
   result<void> first;
   for (const auto& destination : change.gone)
     keep_first(first, host::delete_route(destination));
-  auto key_of = [](const host::route& r) { return r.destination + ' ' + r.via; };
   auto before = std::exchange(routed_, {});
   for (const auto& r : wanted)
-    routed_.insert(key_of(r));
+    routed_[r.destination] = r.via;
   for (const auto& r : change.set) {
     auto done = host::replace_route(r);
     if (!done)
-      routed_.erase(key_of(r));
-    else if (before.contains(key_of(r)))
+      routed_.erase(r.destination);
+    else if (auto was = before.find(r.destination); was != before.end() && was->second == r.via)
       repairs_.insert("the route to " + r.destination);
     keep_first(first, std::move(done));
   }
   return first;
 }
 
-result<void> host_gateway::write_cni(const podnet_plan& plan) {
-  const auto there = content_of(options_.cni_file);
-  if (!plan.self || (plan.waits && there.empty()))
-    return {};
-  const auto& self = *plan.self;
+result<void> host_gateway::change_routes(const podnet_plan& plan) {
+  result<void> first;
+  for (const auto& destination : plan.gone)
+    if (routed_.erase(destination) != 0)
+      keep_first(first, host::delete_route(destination));
+  for (const auto& r : plan.routes) {
+    auto done = host::replace_route(r);
+    if (done)
+      routed_[r.destination] = r.via;
+    keep_first(first, std::move(done));
+  }
+  return first;
+}
+
+void host_gateway::find_mtu(const node_network& self) {
   auto address = self.address;
   if (!options_.device.empty())
     if (auto own = host::addresses(options_.device); own && !own->empty())
       address = own->front().substr(0, own->front().find('/'));
   auto link = host::interface_with(address);
-  auto text = cni_config(options_, self.pod_cidr, link ? link->mtu : usual_mtu, !plan.yields);
+  mtu_ = link ? link->mtu : usual_mtu;
+}
+
+result<void> host_gateway::write_cni(const podnet_plan& plan) {
+  const auto there = content_of(options_.cni_file);
+  if (!plan.self || (plan.waits && there.empty()))
+    return {};
+  auto text = cni_config(options_, plan.self->pod_cidr, mtu_, !plan.yields);
   if (there == text) {
     cni_text_ = text;
     return {};
@@ -182,11 +198,14 @@ result<void> host_gateway::yield_bridge() {
   return is_ours && !addresses.empty() ? host::delete_link(options_.bridge) : result<void>{};
 }
 
-result<void> host_gateway::apply(const podnet_plan& plan) {
+result<void> host_gateway::apply(const podnet_plan& plan, bool links_changed) {
+  const bool looks = links_changed || plan.whole;
   auto first = set_kernel();
-  if (!plan.yields)
+  if (looks && !plan.yields)
     keep_first(first, mend_bridge());
-  keep_first(first, set_routes(plan.routes));
+  keep_first(first, plan.whole ? set_routes(plan.routes) : change_routes(plan));
+  if (looks && plan.self)
+    find_mtu(*plan.self);
   keep_first(first, write_cni(plan));
   if (plan.yields)
     keep_first(first, yield_bridge());

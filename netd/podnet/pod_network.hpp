@@ -16,9 +16,9 @@ public:
   pod_network& operator=(const pod_network&) = delete;
   virtual ~pod_network() = default;
 
-  /// Makes the machine so; changes only what differs, so it may be repeated to heal. Does as much
-  /// as it can; the failure is the first one met.
-  virtual result<void> apply(const podnet_plan& plan) = 0;
+  /// Leads to the pods of these nodes too, and repairs what others have changed; a call without
+  /// changes only repairs. Does as much as it can; the failure is the first one met.
+  virtual result<void> apply(const node_changes& changes) = 0;
   /// Takes everything back. Only when the pods of this node are gone.
   virtual result<void> close() = 0;
 };
@@ -33,14 +33,17 @@ void free_unused_addresses(const podnet_options& options);
 
 /// In this process's network namespace: kernel settings, routes, then the CNI configuration, whose
 /// appearance tells the runtime that the network is ready.
-class host_gateway final : public pod_network {
+class host_gateway {
 public:
   explicit host_gateway(podnet_options options);
 
-  result<void> apply(const podnet_plan& plan) override;
+  /// A whole plan is compared with the kernel's routes, so it may be repeated to repair them; after
+  /// a failure the next must be whole. With any other, the bridge and the MTU are looked at only if
+  /// `links_changed`. Does as much as it can; the failure is the first one met.
+  result<void> apply(const podnet_plan& plan, bool links_changed = true);
   /// Also the bridge goes, which the CNI plugin leaves behind. Kernel settings get back the values
   /// that they had before the first `apply` of any process, unless another bridge may need them.
-  result<void> close() override;
+  result<void> close();
   /// What `apply` had to make again since the last call: "the bridge cbr0".
   std::set<std::string> take_repairs() { return std::exchange(repairs_, {}); }
 
@@ -48,6 +51,8 @@ private:
   result<void> set(const std::string& setting, const std::string& value);
   result<void> set_kernel();
   result<void> set_routes(const std::vector<host::route>& wanted);
+  result<void> change_routes(const podnet_plan& plan);
+  void find_mtu(const node_network& self);
   result<void> write_cni(const podnet_plan& plan);
   result<void> mend_bridge();
   result<void> yield_bridge();
@@ -56,7 +61,8 @@ private:
   podnet_options options_;
   // What was right after the last `apply`:
   std::set<std::string> settings_;
-  std::set<std::string> routed_; // destination and gateway
+  std::map<std::string, std::string> routed_; // gateways by destination
+  std::uint32_t mtu_ = 0;                     // bytes
   std::string cni_text_;
   std::set<std::string> repairs_;
 };

@@ -1,5 +1,5 @@
 troupe_module(netd_proxy
-  SOURCES nftables/rules.cpp nftables/table.cpp nftables/listing.cpp health.cpp second_chance.cpp
-          service_proxy.cpp modes.cpp
+  SOURCES nftables/rules.cpp nftables/elements.cpp nftables/table.cpp nftables/listing.cpp health.cpp
+          second_chance.cpp service_proxy.cpp modes.cpp
   USES netd_model netd_host
   LINKS PkgConfig::NFTABLES)

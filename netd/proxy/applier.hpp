@@ -31,7 +31,8 @@ public:
   virtual ~applier() = default;
 
   /// From the next `commit` on, these are the routes of that Service ("namespace/name"). All are of
-  /// its family.
+  /// its family. Keeping a copy of a way is cheap, and `endpoint_set::since` then tells what has
+  /// changed in it at the cost of that change.
   virtual void put(const std::string& service, const std::vector<service_route>& routes) = 0;
   /// Changes what differs. The first call replaces whatever an earlier process left, and breaks no
   /// connection; so does the first after a failure of `commit` or `verify`, and after `remove`.

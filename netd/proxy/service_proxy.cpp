@@ -1,7 +1,6 @@
 #include "netd/proxy/service_proxy.hpp"
 
 #include "netd/host/conntrack.hpp"
-#include "netd/model/departed.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,7 @@
 // What all proxy modes have in common: they differ only in their appliers.
 #pragma once
 
+#include "netd/model/ended.hpp"
 #include "netd/proxy/applier.hpp"
 #include "netd/proxy/health.hpp"
 #include "netd/proxy/proxy.hpp"

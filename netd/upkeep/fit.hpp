@@ -1,35 +1,56 @@
 // Fits the cluster's network to the networks that the machine has: those come first. Pure.
 #pragma once
 
-#include "config/base/finding.hpp"
-#include "netd/podnet/plan.hpp"
-#include "netd/upkeep/reach.hpp"
+#include "netd/upkeep/standing.hpp"
 
 namespace troupe::netd {
 
-/// What is no IPv4 address among the addresses is passed over.
-struct machine_networks {
-  std::string address{}; // the node's
-  std::vector<host::listed_route> routes{};
-  std::vector<std::string> name_servers{};
-  std::vector<std::string> masters{};
-  reaches probed{};
+/// Another node's change, or the result of a probe, costs that node alone. All nodes are looked at
+/// again when the machine or this node changes, or one that collides with the machine's networks.
+class fitting {
+public:
+  /// An empty cluster_cidr or service_cidr collides with nothing.
+  explicit fitting(podnet_options o, reaches probed = {})
+      : o_(std::move(o)), probed_(std::move(probed)) {}
+
+  /// True: a node has come or gone, or has another address or subnet.
+  bool put(const node_changes& changes);
+  /// The next plan is whole.
+  void set_machine(machine_networks machine);
+  const node_networks& nodes() const { return nodes_; }
+
+  /// The nodes on other segments whose turn it is.
+  std::vector<node_network> to_probe();
+  void note_probe(const std::string& address, bool node_answers, bool gateway_answers);
+
+  /// Its plan has no routes.
+  fitted now();
+  /// With the routes that may have changed since the last call.
+  podnet_plan take_plan();
+
+private:
+  using names_by = std::map<std::string, std::set<std::string>>;
+  bool put(const std::string& name, const std::optional<node_network>& now);
+  void count(const std::string& name, int by);
+  void lay_out();
+  std::optional<host::route> route_for(const std::string& subnet) const;
+
+  podnet_options o_;
+  machine_networks machine_;
+  node_networks nodes_;
+  names_by by_subnet_;
+  reaches probed_;
+
+  std::optional<layout> layout_;     // nothing: it must be made again, and so must the rest
+  std::optional<standing> standing_; // nothing: this node has no subnet or no uplink
+  names_by targets_;                 // of probes, by address: Ready nodes on other segments
+  int far_ = 0;
+  std::optional<std::vector<host::route>> all_routes_; // until they are taken
+  std::set<std::string> touched_;                      // subnets, since then
 };
 
-struct fitted {
-  podnet_plan plan;                // without what would take an address from the machine
-  std::vector<std::string> spared; // see proxy_options
-  std::vector<std::string> ceded;
-  std::string uplink;  // the interface with the node's address; empty: none has it
-  std::string segment; // its network there
-  std::vector<node_network> far; // living nodes on other segments
-  checkup::findings findings;
-};
-
-/// Of nodes whose pods do not answer each other's probes, the largest group serves pods, and of
-/// equal groups that with the oldest Node. Of two with one address, the older does.
-/// A node that may turn out to be in a smaller group starts no first pod until that is known.
-/// An empty cluster_cidr or service_cidr in the options collides with nothing.
-fitted fit(const podnet_options& o, podnet_plan wanted, const machine_networks& machine);
+/// All at once, with the whole plan.
+fitted fit(const podnet_options& o, const node_networks& nodes, machine_networks machine,
+           reaches probed = {});
 
 } // namespace troupe::netd

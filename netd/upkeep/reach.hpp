@@ -4,7 +4,9 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 namespace troupe::netd {
@@ -23,9 +25,11 @@ public:
   static constexpr std::size_t most_probed = 16;
 
   reach of(const std::string& node) const;
-  /// Which of `nodes` to probe now: doubted ones, then those that have waited longest. Forgets
-  /// the nodes that are not among them.
-  std::vector<std::string> next(std::vector<std::string> nodes);
+  std::vector<std::string> nodes() const;
+  /// Whether the node is to be probed; if not, it is forgotten.
+  void want(const std::string& node, bool wanted);
+  /// Which to probe now: doubted ones, then those that have waited longest.
+  std::vector<std::string> next() const;
   void note(const std::string& node, bool node_answers, bool gateway_answers);
 
 private:
@@ -34,7 +38,13 @@ private:
     int misses = 0;
     std::uint64_t turn = 0;
   };
+  using place = std::tuple<bool, std::uint64_t, std::string>;
+  static place place_of(const std::string& node, const entry& e) {
+    return {e.is != reach::doubted, e.turn, node};
+  }
+
   std::map<std::string, entry> nodes_;
+  std::set<place> queue_; // of all of them
   std::uint64_t turns_ = 0;
 };
 

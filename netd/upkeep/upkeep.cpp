@@ -15,6 +15,18 @@ namespace troupe::netd {
 
 using checkup::severity;
 
+namespace {
+
+upkeep::parts without_unused_ranges(upkeep::parts of) {
+  if (!of.pods)
+    of.options.cluster_cidr.clear();
+  if (!of.rules)
+    of.options.service_cidr.clear();
+  return of;
+}
+
+} // namespace
+
 class upkeep::rules_driver final : public proxy {
 public:
   explicit rules_driver(std::shared_ptr<upkeep> of) : u_(std::move(of)) {}
@@ -42,15 +54,17 @@ private:
 class upkeep::pods_driver final : public pod_network {
 public:
   explicit pods_driver(std::shared_ptr<upkeep> of) : u_(std::move(of)) {}
-  result<void> apply(const podnet_plan& plan) override {
+  result<void> apply(const node_changes& changes) override {
     std::lock_guard guard{u_->lock_};
-    u_->wanted_ = plan;
+    u_->situation_changed_ |= u_->fitting_.put(changes);
+    u_->has_nodes_ = true;
     CHECK_RETURN(u_->survey());
     return u_->apply_pods();
   }
   result<void> close() override {
     std::lock_guard guard{u_->lock_};
-    u_->wanted_.reset();
+    u_->has_nodes_ = false;
+    u_->watch_.doubt();
     if (std::exchange(u_->made_bridge_, false))
       CHECK_RETURN(host::delete_link(u_->of_.options.bridge));
     return u_->of_.pods->close();
@@ -60,12 +74,8 @@ private:
   std::shared_ptr<upkeep> u_;
 };
 
-upkeep::upkeep(parts of) : of_(std::move(of)), host_ports_(of_.options) {
-  if (!of_.pods)
-    of_.options.cluster_cidr.clear();
-  if (!of_.rules)
-    of_.options.service_cidr.clear();
-}
+upkeep::upkeep(parts of)
+    : of_(without_unused_ranges(std::move(of))), fitting_(of_.options), host_ports_(of_.options) {}
 
 std::shared_ptr<proxy> upkeep::as_proxy() {
   return of_.rules ? std::make_shared<rules_driver>(shared_from_this()) : nullptr;
@@ -76,58 +86,69 @@ std::shared_ptr<pod_network> upkeep::as_pod_network() {
 }
 
 result<void> upkeep::survey() {
-  OR_RETURN(auto routes, host::listed_routes());
-  around_ = of_.around();
-  fitted_ =
-    fit(of_.options, wanted_.value_or(podnet_plan{}),
-        {around_.address, std::move(routes), around_.name_servers, around_.masters, probed_});
-  if (of_.rules)
-    of_.rules->spare(fitted_->spared, fitted_->ceded);
+  if (auto now = of_.around(); now != around_) {
+    around_ = std::move(now);
+    watch_.doubt();
+  }
+  if (watch_.routes_changed()) {
+    OR_RETURN(auto routes, watch_.list());
+    fitting_.set_machine(
+      {around_.address, std::move(routes), around_.name_servers, around_.masters});
+    situation_changed_ = true;
+  }
+  if (of_.rules) {
+    const auto here = fitting_.now();
+    of_.rules->spare(here.spared, here.ceded);
+  }
   return {};
 }
 
-/// Nodes on other segments probe the bridge's address, which CNI would make only for a first pod.
 result<void> upkeep::apply_pods() {
-  const auto& plan = fitted_->plan;
-  const auto& bridge = of_.options.bridge;
-  auto done = of_.pods->apply(plan);
+  const auto plan = fitting_.take_plan();
+  const bool links_changed = watch_.take_links_changed();
+  auto done = of_.pods->apply(plan, links_changed);
+  if (!plan.whole)
+    watch_.pass_over(plan.routes, plan.gone);
+  const bool shown = std::exchange(shows_gateway_, !plan.yields && fitting_.now().far != 0);
+  result<void> bridged;
   if (plan.yields && std::exchange(made_bridge_, false))
-    CHECK_RETURN(host::delete_link(bridge));
-  if (plan.yields || fitted_->far.empty())
-    return done;
-  const auto& subnet = plan.self->pod_cidr;
+    bridged = host::delete_link(of_.options.bridge);
+  if (shows_gateway_ && (!shown || links_changed || plan.whole))
+    bridged = show_gateway(plan.self->pod_cidr);
+  if (!done || !bridged)
+    watch_.doubt(); // the next attempt compares everything
+  return bridged ? done : bridged;
+}
+
+/// Nodes on other segments probe the bridge's address, which CNI would make only for a first pod.
+result<void> upkeep::show_gateway(const std::string& subnet) {
+  const auto& bridge = of_.options.bridge;
   const auto gateway = address_in(subnet, 1) + subnet.substr(subnet.find('/'));
   if (!host::link_exists(bridge)) {
-    const auto n = ipv4_range::parse(subnet).value_or(ipv4_range{}).base;
+    const auto n = range_of(subnet).base;
     std::array<char, 18> mac{}; // without one of its own it would change with its ports
     (void)std::snprintf(mac.data(), mac.size(), "02:54:%02x:%02x:%02x:%02x", n >> 24, n >> 16 & 255,
                         n >> 8 & 255, n & 255);
     made_bridge_ = host::create_bridge(bridge, gateway, mac.data()).has_value(); // or CNI was first
   }
-  CHECK_RETURN(host::add_address(bridge, gateway));
-  return done;
+  return host::add_address(bridge, gateway);
 }
 
 void upkeep::probe_far_nodes() {
   std::vector<host::probe> probes; // of each node, then of its gateway
   {
     std::lock_guard guard{lock_};
-    std::map<std::string, std::string> gateways;
-    std::vector<std::string> nodes;
-    if (wanted_ && fitted_ && !fitted_->plan.yields)
-      for (const auto& n : fitted_->far)
-        if (n.ready && gateways.emplace(n.address, address_in(n.pod_cidr, 1)).second)
-          nodes.push_back(n.address);
-    for (const auto& node : probed_.next(std::move(nodes))) {
-      probes.push_back({around_.address, node, around_.kubelet_port, true});
+    const auto self = fitting_.now().plan.self;
+    for (const auto& n : has_nodes_ ? fitting_.to_probe() : std::vector<node_network>{}) {
+      probes.push_back({around_.address, n.address, around_.kubelet_port, true});
       probes.push_back(
-        {address_in(fitted_->plan.self->pod_cidr, 1), gateways[node], around_.kubelet_port});
+        {address_in(self->pod_cidr, 1), address_in(n.pod_cidr, 1), around_.kubelet_port});
     }
   }
   const auto answers = host::answered(probes, 1s).value_or(std::vector<bool>(probes.size()));
   std::lock_guard guard{lock_};
   for (std::size_t i = 0; i < probes.size(); i += 2)
-    probed_.note(probes[i].to, answers[i], answers[i + 1]);
+    fitting_.note_probe(probes[i].to, answers[i], answers[i + 1]);
 }
 
 result<void> upkeep::verify_rules() {
@@ -142,8 +163,8 @@ checkup::findings upkeep::look_at_network() {
   std::lock_guard guard{lock_};
   if (auto seen = survey(); !seen)
     return {{severity::degraded, "NetworkUnknown", seen.error().message, "try `ip route`"}};
-  auto out = fitted_->findings;
-  if (wanted_) {
+  auto out = fitting_.now().findings;
+  if (has_nodes_) {
     if (auto done = apply_pods(); !done) {
       auto forwards = host::read_sysctl("net/ipv4/ip_forward");
       out.push_back({forwards && *forwards == "1" ? severity::degraded : severity::unfit,
@@ -171,27 +192,29 @@ checkup::findings upkeep::look_at_network() {
   return out;
 }
 
-firewall::situation upkeep::situation() {
+std::optional<firewall::situation> upkeep::changed_situation() {
   std::lock_guard guard{lock_};
+  if (!std::exchange(situation_changed_, false))
+    return std::nullopt;
+  const auto here = fitting_.now();
+  const auto wanted = plan_pod_network(of_.options, fitting_.nodes());
   firewall::situation out{.pods = of_.options.cluster_cidr,
                           .bridge = of_.options.bridge,
                           .pod = address_in(of_.options.cluster_cidr, 2),
                           .address = around_.address,
-                          .uplink = fitted_ ? fitted_->uplink : "",
-                          .segment = fitted_ ? fitted_->segment : "",
+                          .uplink = here.uplink,
+                          .segment = here.segment,
                           .dns_port = around_.dns_port,
                           .ports = around_.ports,
                           .member_ports = around_.member_ports,
-                          .all_members = !of_.pods || (wanted_ && wanted_->self)};
+                          .all_members = !of_.pods || wanted.self};
   auto addresses = around_.masters;
-  if (wanted_) {
-    for (const auto& [name, n] : wanted_->nodes)
-      addresses.push_back(n.address);
-    if (wanted_->self)
-      out.pod = address_in(wanted_->self->pod_cidr, 2);
-    if (!wanted_->routes.empty())
-      out.other_pod = address_in(wanted_->routes.front().destination, 2);
-  }
+  for (const auto& [name, n] : fitting_.nodes())
+    addresses.push_back(n.address);
+  if (wanted.self)
+    out.pod = address_in(wanted.self->pod_cidr, 2);
+  if (!wanted.routes.empty())
+    out.other_pod = address_in(wanted.routes.front().destination, 2);
   std::vector<ipv4_range> members;
   for (const auto& address : addresses)
     if (auto one = ipv4_range::parse(address);
@@ -214,15 +237,18 @@ checkup::findings upkeep::look_at_host_ports() {
 }
 
 checkup::findings upkeep::look_at_firewall() {
-  auto now = situation();
+  if (auto now = changed_situation(); now && *now != situation_) {
+    situation_ = std::move(*now);
+    generation_.reset();
+  }
   auto generation = rules_.now();
-  if (generation && generation_ == *generation && now == situation_ && !host_ports_.unsettled()
+  if (generation && generation_ == *generation && !host_ports_.unsettled()
       && !firewall::has_legacy_tables())
     return {};
   auto out = look_at_host_ports();
-  if (of_.manage_firewall || now.all_members) // else there is nothing to do, and little is known
-    std::ranges::move(firewall::tend(now, of_.manage_firewall), std::back_inserter(out));
-  situation_ = std::move(now);
+  // Else there is nothing to do, and little is known.
+  if (of_.manage_firewall || situation_.all_members)
+    std::ranges::move(firewall::tend(situation_, of_.manage_firewall), std::back_inserter(out));
   // What went wrong is tried again: installing a program changes no rule.
   generation_ = generation && out.empty() ? std::optional{*generation} : std::nullopt;
   return out;

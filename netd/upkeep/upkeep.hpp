@@ -3,6 +3,7 @@
 #pragma once
 
 #include "netd/firewall/needs.hpp"
+#include "netd/host/route_watch.hpp"
 #include "netd/host/rule_generation.hpp"
 #include "netd/podnet/pod_network.hpp"
 #include "netd/proxy/service_proxy.hpp"
@@ -22,8 +23,11 @@ struct surroundings {
   std::vector<std::uint16_t> ports{};        // TCP, of Troupe on this machine
   std::vector<std::uint16_t> member_ports{}; // likewise on the others
   std::uint16_t kubelet_port = 0;            // taken to be the same on all nodes
+  bool operator==(const surroundings&) const = default;
 };
 
+/// While the kernel reports no change of routes or interfaces, a check looks at no other node but
+/// those that it probes.
 class upkeep : public std::enable_shared_from_this<upkeep> {
 public:
   struct parts {
@@ -48,20 +52,23 @@ private:
   class pods_driver;
   result<void> survey();
   result<void> apply_pods();
+  result<void> show_gateway(const std::string& subnet);
   void probe_far_nodes();
   result<void> verify_rules();
-  firewall::situation situation();
+  std::optional<firewall::situation> changed_situation();
   checkup::findings look_at_host_ports();
 
-  std::mutex lock_; // of the next eight
+  std::mutex lock_; // of all up to the empty line
   parts of_;
-  std::optional<podnet_plan> wanted_; // nothing: the Nodes are not known yet
-  bool has_rules_ = false;            // the Services are
-  std::optional<fitted> fitted_;
+  fitting fitting_;
+  host::route_watch watch_;
+  bool has_nodes_ = false; // the Nodes are known
+  bool has_rules_ = false; // the Services are
   surroundings around_;
   std::set<std::string> repairs_;
-  reaches probed_;
   bool made_bridge_ = false;
+  bool shows_gateway_ = false;
+  bool situation_changed_ = true;
 
   host_ports host_ports_;
   host::rule_generation rules_;

@@ -1,21 +1,14 @@
 #include "netd/proxy/nftables/rules.hpp"
 
 #include <algorithm>
-#include <arpa/inet.h>
 #include <array>
-#include <cstdio>
+#include <bit>
 
 namespace troupe::netd {
 namespace {
 
 std::string number(std::size_t n) { return std::to_string(n); }
 
-/// The ways in: by which part of a packet its way is found.
-struct door {
-  const char* prefix;
-  const char* verdicts; // the map that leads from there to a chain
-  const char* key;
-};
 constexpr const char* by_address = "ip daddr . ip protocol . th dport";
 constexpr const char* by_port = "ip protocol . th dport";
 constexpr std::array<door, 4> doors{{
@@ -25,60 +18,42 @@ constexpr std::array<door, 4> doors{{
   {"on", "outer_nodeports", by_port},
 }};
 
+std::string suffix_of(protocol over) {
+  return over == protocol::tcp ? std::string{} : std::string{"_"}.append(text(over));
+}
+
+/// How far a capacity is from the next smaller one.
+std::size_t step_at(std::size_t count) {
+  return std::max<std::size_t>(std::bit_floor(count - 1) / 4, 1);
+}
+
+} // namespace
+
 const door& door_of(const way& w) {
   return doors.at((w.for_outside ? 2U : 0U) + (w.address.empty() ? 1U : 0U));
-}
-
-/// An IPv4 address as the type of `meta priority` writes numbers: the only field that can carry an
-/// endpoint from one map to the next.
-std::string as_number(const std::string& ip) {
-  in_addr parsed{};
-  inet_pton(AF_INET, ip.c_str(), &parsed);
-  auto n = ntohl(parsed.s_addr);
-  std::array<char, 16> out{};
-  std::snprintf(out.data(), out.size(), "%x:%x", n >> 16U, n & 0xffffU);
-  return out.data();
-}
-
-void add_endpoints(ruleset& out, const way& w, std::uint32_t sticky, const std::string& key) {
-  const auto& in = door_of(w);
-  pick_chain chain{
-    .masquerade = false, .sticky_seconds = sticky, .door = in.prefix, .count = w.endpoints.size()};
-  out.chains.insert(chain);
-  chain.masquerade = w.masquerade;
-  out.chains.insert(chain);
-  out.elements[in.verdicts][key] = "goto " + chain.name();
-  auto map = chain.door + (sticky == 0 ? "e" : "i") + number(chain.count);
-  for (std::size_t i = 0; i < chain.count; ++i) {
-    const auto& e = w.endpoints[i];
-    auto to = e.ip + " . " + number(e.port);
-    auto id = sticky == 0 ? std::string{} : as_number(e.ip);
-    out.elements[map][key + " . " + number(i)] = sticky == 0 ? to : id;
-    if (sticky != 0) {
-      out.elements[chain.door + "known"][key + " . " + id];
-      out.elements[chain.door + "ids"][key + " . " + id] = to;
-    }
-    out.elements["hairpin"][e.ip + " . " + e.ip];
-  }
 }
 
 bool is_verdict_map(const std::string& name) {
   return std::any_of(doors.begin(), doors.end(), [&](const door& d) { return name == d.verdicts; });
 }
 
-std::string element_script(const proxy_options& o, const char* order, const std::string& name,
-                           const std::map<std::string, std::string>& elements) {
-  std::string out = std::string{order} + " element ip " + o.table + " " + name + " { ";
-  bool first = true;
-  for (const auto& [key, value] : elements) {
-    if (!first)
-      out += ", ";
-    first = false;
-    out += key;
-    if (!value.empty())
-      out += " : " + value;
-  }
-  return out + " }\n";
+std::string slots_map(const std::string& door, protocol over, bool sticky) {
+  return door + (sticky ? "id_slots" : "slots") + suffix_of(over);
+}
+
+std::size_t capacity_for(std::size_t count) {
+  const auto step = step_at(count);
+  return (count + step - 1) / step * step;
+}
+
+std::vector<std::size_t> draws_for(std::size_t capacity) {
+  constexpr std::size_t tries = 6;
+  const auto least = capacity - step_at(capacity) + 1;
+  std::vector<std::size_t> out(least == capacity ? 0 : tries, capacity);
+  out.push_back(least);
+  if (least > 1) // for a packet that came to this chain just before a commit emptied slots
+    out.push_back(1);
+  return out;
 }
 
 std::string chain_script(const proxy_options& o, const pick_chain& c) {
@@ -98,55 +73,38 @@ std::string chain_script(const proxy_options& o, const pick_chain& c) {
     return out;
   }
   auto key = std::string{in->key};
-  auto pick = key + " . numgen random mod " + number(c.count);
+  auto map = slots_map(c.door, c.over, c.sticky_seconds != 0);
+  auto slot = key + " . numgen random mod ";
+  auto pick = [&](std::size_t below) { return slot + number(below) + " map @" + map; };
+  auto add_slots = "add map " + table + map + " { typeof " + slot + "65536 : "; // only the type counts
   if (c.sticky_seconds == 0) {
-    auto map = c.door + "e" + number(c.count);
-    out += "add map " + table + map + " { typeof " + pick + " : ip daddr . th dport; }\n";
-    rule("dnat ip to " + pick + " map @" + map);
+    // Not `th dport`: nft 1.0.6 refuses further rules for a map that has it among its data.
+    const std::string over{netd::text(c.over)};
+    out += add_slots + "ip daddr . " + over + " dport; }\n";
+    for (auto below : draws_for(c.capacity))
+      rule("meta l4proto " + over + " dnat ip to " + pick(below));
     return out;
   }
-  auto map = c.door + "i" + number(c.count);
   auto clients = "clients" + number(c.sticky_seconds);
   auto client = "ip saddr . " + std::string{by_address};
-  out += "add map " + table + map + " { typeof " + pick + " : meta priority; }\n" //
+  out += add_slots + "meta priority; }\n" //
          + "add map " + table + clients + " { typeof " + client
          + " : meta priority; size 65536; flags dynamic,timeout; timeout "
          + number(c.sticky_seconds) + "s; }\n";
   rule("meta priority set " + client + " map @" + clients);
   // Whose endpoint went gets another one. An update alone would keep what is remembered.
-  rule(key + " . meta priority != @" + c.door + "known delete @" + clients + " { " + client
-       + " : meta priority } meta priority set " + pick + " map @" + map);
+  auto unknown = key + " . meta priority != @" + c.door + "known ";
+  rule(unknown + "delete @" + clients + " { " + client + " : meta priority }");
+  for (auto below : draws_for(c.capacity))
+    rule(unknown + "meta priority set " + pick(below));
   rule("update @" + clients + " { " + client + " : meta priority }");
   rule("dnat ip to " + key + " . meta priority map @" + c.door + "ids");
   return out;
 }
 
-} // namespace
-
 std::string pick_chain::name() const {
-  return (masquerade ? "m" : "") + door + number(count)
-         + (sticky_seconds == 0 ? "" : "t" + number(sticky_seconds));
-}
-
-ruleset rules(const std::vector<service_route>& routes) {
-  ruleset out;
-  for (const auto& r : routes)
-    for (const auto& w : r.ways) {
-      auto key = std::string{text(r.over)} + " . " + number(w.port);
-      if (!w.address.empty())
-        key = w.address + " . " + key;
-      if (!w.endpoints.empty())
-        add_endpoints(out, w, r.sticky_seconds, key);
-      else if (w.drops)
-        out.elements[door_of(w).verdicts][key] = "drop";
-      else // nothing to translate to: the packet keeps its destination and is refused by the filter
-        out.elements[w.address.empty() ? "refused" : "refused_services"][key];
-      for (const auto& subnet : w.address.empty() ? std::vector<std::string>{} : w.allowed) {
-        out.elements["guarded"][key];
-        out.elements["allowed"][key + " . " + subnet];
-      }
-    }
-  return out;
+  return (masquerade ? "m" : "") + door + number(capacity)
+         + (sticky_seconds == 0 ? "" : "t" + number(sticky_seconds)) + suffix_of(over);
 }
 
 std::string base_script(const proxy_options& o) {
@@ -218,96 +176,6 @@ std::string base_script(const proxy_options& o) {
          + "  chain input {\n    type filter hook input priority 0; jump refuse;\n"
          + "    ip protocol . th dport @refused meta l4proto tcp reject with tcp reset\n"
          + "    ip protocol . th dport @refused reject\n  }\n}\n";
-}
-
-void nft_elements::put(const std::string& service, const std::vector<service_route>& routes) {
-  auto made = rules(routes);
-  auto& before = services_[service];
-  for (const auto& [name, elements] : before.elements)
-    for (const auto& [key, value] : elements) {
-      elements_[{name, key}].wanted.erase(service);
-      touched_.emplace(name, key);
-    }
-  for (const auto& [name, elements] : made.elements)
-    for (const auto& [key, value] : elements) {
-      elements_[{name, key}].wanted[service] = value;
-      touched_.emplace(name, key);
-    }
-  chains_.insert(made.chains.begin(), made.chains.end());
-  if (made.elements.empty())
-    services_.erase(service);
-  else
-    before = std::move(made);
-}
-
-std::set<std::string> nft_elements::services() const {
-  std::set<std::string> out;
-  for (const auto& [service, elements] : services_)
-    out.insert(out.end(), service);
-  return out;
-}
-
-std::string nft_elements::change_script(const proxy_options& o) const {
-  std::string out;
-  for (const auto& chain : chains_) // plain ones first: others go on to them
-    if (!shown_chains_.contains(chain))
-      out += chain_script(o, chain);
-  std::map<std::string, std::map<std::string, std::string>> gone;
-  std::map<std::string, std::map<std::string, std::string>> fresh;
-  for (const auto& at : touched_) {
-    const auto& e = elements_.at(at);
-    const auto* value = e.wanted.empty() ? nullptr : &e.wanted.begin()->second;
-    if (value ? e.shown == *value : !e.shown)
-      continue;
-    if (e.shown)
-      gone[at.first].emplace(at.second, *e.shown);
-    if (value)
-      fresh[at.first].emplace(at.second, *value);
-  }
-  // Verdicts lead to endpoints: take verdicts away first, add them last.
-  auto scripts = [&](const char* order, const auto& maps, bool verdicts) {
-    for (const auto& [name, elements] : maps)
-      if (is_verdict_map(name) == verdicts)
-        out += element_script(o, order, name, elements);
-  };
-  scripts("delete", gone, true);
-  scripts("delete", gone, false);
-  scripts("add", fresh, false);
-  scripts("add", fresh, true);
-  return out;
-}
-
-std::map<std::string, std::map<std::string, std::string>> nft_elements::shown() const {
-  std::map<std::string, std::map<std::string, std::string>> out;
-  for (const auto& [at, e] : elements_)
-    if (e.shown)
-      out[at.first].emplace(at.second, *e.shown);
-  return out;
-}
-
-void nft_elements::applied() {
-  shown_chains_ = chains_;
-  for (const auto& at : touched_) {
-    auto found = elements_.find(at);
-    if (found->second.wanted.empty())
-      elements_.erase(found);
-    else
-      found->second.shown = found->second.wanted.begin()->second;
-  }
-  touched_.clear();
-}
-
-void nft_elements::lost() {
-  shown_chains_.clear();
-  chains_.clear();
-  for (const auto& [service, made] : services_)
-    chains_.insert(made.chains.begin(), made.chains.end());
-  touched_.clear();
-  std::erase_if(elements_, [](const auto& e) { return e.second.wanted.empty(); });
-  for (auto& [at, e] : elements_) {
-    e.shown.reset();
-    touched_.insert(touched_.end(), at);
-  }
 }
 
 } // namespace troupe::netd

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "netd/host/rule_generation.hpp"
-#include "netd/proxy/nftables/rules.hpp"
+#include "netd/proxy/nftables/elements.hpp"
 
 #include <memory>
 

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <fstream>
 #include <iostream>
 #include <set>
 
@@ -13,8 +12,6 @@ namespace troupe::sim::growth {
 namespace {
 
 constexpr std::string_view usage_text = R"(usage: simulation_growth [OPTION...]
-  --list FILE  the known offenders, a line `ACTOR AXIS` each; without it there are none
-  --rewrite    removes from that file what no longer offends
   --axis NAME  only pods, nodes or services
   --size N     the small clusters have N pods, N/30 nodes, N/5 Services; at least 90, default 100
   --all        prints all rows, not only those that offend
@@ -24,10 +21,8 @@ constexpr std::size_t usual_size = 100; // fills one EndpointSlice, whose cost i
 constexpr std::size_t least_size = 90;
 
 struct wishes {
-  std::string list;
   std::vector<std::string> axes{"pods", "nodes", "services"};
   std::size_t size = usual_size;
-  bool rewrite = false;
   bool all = false;
   bool plant = false;
 };
@@ -36,10 +31,7 @@ std::optional<wishes> wishes_of(const std::vector<std::string>& words) {
   wishes out;
   for (std::size_t i = 0; i < words.size(); ++i) {
     const auto& word = words[i];
-    if (auto* flag = word == "--rewrite" ? &out.rewrite
-                     : word == "--all"   ? &out.all
-                     : word == "--plant" ? &out.plant
-                                         : nullptr) {
+    if (auto* flag = word == "--all" ? &out.all : word == "--plant" ? &out.plant : nullptr) {
       *flag = true;
       continue;
     }
@@ -47,16 +39,14 @@ std::optional<wishes> wishes_of(const std::vector<std::string>& words) {
       return {};
     const auto& value = words[i];
     const auto* end = value.data() + value.size();
-    if (word == "--list")
-      out.list = value;
-    else if (word == "--axis" && std::ranges::count(out.axes, value) == 1)
+    if (word == "--axis" && std::ranges::count(out.axes, value) == 1)
       out.axes = {value};
     else if (word != "--size" || std::from_chars(value.data(), end, out.size).ptr != end)
       return {};
   }
   if (out.plant)
     out.axes = {"services"};
-  if (out.size < least_size || (out.rewrite && (out.list.empty() || out.size != usual_size)))
+  if (out.size < least_size)
     return {};
   return out;
 }
@@ -89,51 +79,22 @@ result<std::vector<row>> rows_of(const wishes& w) {
   return out;
 }
 
-result<std::vector<std::string>> lines_of(const std::string& file) {
-  std::vector<std::string> out;
-  std::ifstream in{file};
-  if (!file.empty() && !in)
-    return failure{.reason = reason::not_found, .message = "cannot read " + file};
-  for (std::string line; std::getline(in, line);)
-    out.push_back(line);
-  return out;
-}
-
-/// Prints what differs from the list. False: the test fails.
-result<bool> judge(const wishes& w, const std::vector<std::string>& list,
-                   const std::vector<row>& rows) {
+/// Prints the offenders. False: the test fails.
+bool judge(const std::vector<row>& rows) {
   std::set<std::string> offenders;
   for (const auto& r : rows)
     if (r.offends)
       offenders.insert(r.actor + ' ' + r.axis);
-  const bool whole = w.axes == wishes{}.axes;
-  bool passed = true;
-  std::string kept;
-  for (const auto& line : list) {
-    auto entry = line.substr(0, line.find('#'));
-    entry.erase(entry.find_last_not_of(' ') + 1);
-    const bool measured = w.size == usual_size && (whole || entry.ends_with(' ' + w.axes.front()));
-    if (entry.empty() || offenders.erase(entry) != 0 || !measured) {
-      kept += line + '\n';
-      continue;
-    }
-    std::cout << "no longer offends: " << entry
-              << (w.rewrite ? "; removed\n" : "; remove its line, or run with --rewrite\n");
-    passed = passed && w.rewrite;
-  }
   for (const auto& entry : offenders)
     std::cout << "grows with the cluster: " << entry
               << "; find the scan or copy behind its rows above\n";
-  if (w.rewrite && !(std::ofstream{w.list} << kept << std::flush))
-    return failure{.reason = reason::internal, .message = "cannot write " + w.list};
-  return passed && offenders.empty();
+  return offenders.empty();
 }
 
 result<bool> test(const wishes& w) {
-  OR_RETURN(auto list, lines_of(w.list));
   OR_RETURN(auto rows, rows_of(w));
   print(std::cout, rows);
-  OR_RETURN(auto passed, judge(w, list, rows));
+  const bool passed = judge(rows);
   std::cout << (passed ? "passed\n" : "failed\n");
   if (!w.plant)
     return passed;

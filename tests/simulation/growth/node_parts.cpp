@@ -16,7 +16,7 @@ struct no_rules final : netd::proxy {
 };
 
 struct no_routes final : netd::pod_network {
-  result<void> apply(const netd::podnet_plan& /*plan*/) override { return {}; }
+  result<void> apply(const netd::node_changes& /*changes*/) override { return {}; }
   result<void> close() override { return {}; }
 };
 

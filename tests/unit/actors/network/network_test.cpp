@@ -31,11 +31,11 @@ struct noting_proxy final : netd::proxy {
 };
 
 struct noting_pods final : netd::pod_network {
-  std::vector<netd::podnet_plan> seen;
+  std::vector<netd::node_changes> seen;
   int failures = 0;
   bool closed = false;
-  result<void> apply(const netd::podnet_plan& plan) override {
-    seen.push_back(plan);
+  result<void> apply(const netd::node_changes& changes) override {
+    seen.push_back(changes);
     return failures-- > 0 ? result<void>{failure{.message = "no such gateway"}} : result<void>{};
   }
   result<void> close() override {
@@ -116,7 +116,7 @@ TEST_CASE("network actor: what comes during an application goes with the next on
   f.world.settle(); // the first is at work, the time stands
   f.world.advance(10ms);
   REQUIRE(f.proxy->seen.size() == 3);
-  CHECK(f.proxy->seen[2].services.at("default/web")->at(0).ways[0].endpoints[0].ip
+  CHECK(f.proxy->seen[2].services.at("default/web")->at(0).ways[0].endpoints.sorted()[0].ip
         == "10.244.1.50");
 }
 
@@ -152,7 +152,8 @@ TEST_CASE("network actor: pod routes follow the nodes, and failed ones are tried
   CHECK(f.problem->get() == "the pod network cannot be set up: no such gateway");
   f.world.advance(100ms);
   REQUIRE(f.pods->seen.size() == 3);
-  CHECK(f.pods->seen[2].routes.size() == 1);
+  CHECK(f.pods->seen[2].nodes.size() == 1);
+  CHECK(f.pods->seen[2].nodes.contains("n2"));
   CHECK(f.state().pods_failure.empty());
   CHECK(f.problem->get().empty());
 }
@@ -168,7 +169,8 @@ TEST_CASE("network actor: it says again what it has been told, and heals what ot
   CHECK(f.asked->back().told == revision{1});
   CHECK_FALSE(f.proxy->lost);
   CHECK(f.state().healed == 1);
-  CHECK(f.pods->seen.size() == 2);
+  REQUIRE(f.pods->seen.size() == 2);
+  CHECK(f.pods->seen[1].empty());
 }
 
 TEST_CASE("network actor: cleaning up closes both drivers, and none is no failure") {

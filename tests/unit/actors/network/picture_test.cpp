@@ -49,32 +49,26 @@ TEST_CASE("network picture: what was put back comes again, below what came later
   CHECK(again.services.at("default/b")->empty());
 }
 
-TEST_CASE("network picture: nodes become routes, this one's own becomes its subnet") {
+TEST_CASE("network picture: nodes with a network are told as a whole, then by their changes") {
   picture p{n1};
-  p.note(kind::nodes,
-         {added(node("n1", "10.99.0.11", "10.244.1.0/24")),
-          added(node("n2", "10.99.0.12", "10.244.2.0/24")), added(node("n3", "10.99.0.13", ""))},
-         true);
-  auto plan = p.pods();
-  CHECK(plan.self->pod_cidr == "10.244.1.0/24");
-  CHECK(plan.routes
-        == std::vector<host::route>{
-          {.destination = "10.244.2.0/24", .via = "10.99.0.12", .device = {}}});
-  p.note(kind::nodes, {deleted(node("n2", "10.99.0.12", "10.244.2.0/24"))}, false);
-  CHECK(p.pods().routes.empty());
-}
-
-TEST_CASE("network picture: only a change of a node's network calls for a new plan") {
-  picture p{n1};
+  const auto self = node("n1", "10.99.0.11", "10.244.1.0/24");
   const auto n2 = node("n2", "10.99.0.12", "10.244.2.0/24");
-  p.note(kind::nodes, {added(n2)}, true);
-  CHECK(p.take_nodes_changed());
-  p.note(kind::nodes, {added(n2), added(node("n3", "10.99.0.13", ""))}, false);
-  CHECK_FALSE(p.take_nodes_changed());
+  const auto n3 = node("n3", "10.99.0.13", "");
+  CHECK_FALSE(p.has_subnet());
+  p.note(kind::nodes, {added(self), added(n2), added(n3)}, true);
+  CHECK(p.has_subnet());
+  auto first = p.take_nodes();
+  CHECK((first.whole && first.nodes.size() == 2));
+  p.note(kind::nodes, {added(n2), added(n3)}, false);
+  CHECK(p.take_nodes().empty());
   p.note(kind::nodes, {added(node("n2", "10.99.0.22", "10.244.2.0/24"))}, false);
-  CHECK(p.take_nodes_changed());
-  p.note(kind::nodes, {deleted(n2)}, false);
-  CHECK(p.take_nodes_changed());
+  auto moved = p.take_nodes();
+  CHECK((!moved.whole && moved.nodes.size() == 1));
+  CHECK(moved.nodes.at("n2")->address == "10.99.0.22");
+  p.note(kind::nodes, {added(self)}, true);
+  p.put_back(first); // below what came later
+  auto again = p.take_nodes();
+  CHECK((again.whole && again.nodes.at("n1") && !again.nodes.at("n2")));
 }
 
 TEST_CASE("network picture: of endpoints meant for zones this node takes those of its own") {

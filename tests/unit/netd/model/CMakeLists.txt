@@ -1,1 +1,1 @@
-troupe_test(unit_netd_model SOURCES routes_test.cpp claims_test.cpp USES netd_model)
+troupe_test(unit_netd_model SOURCES routes_test.cpp claims_test.cpp difference_test.cpp USES netd_model)

@@ -1,5 +1,5 @@
 #include "config/base/random.hpp"
-#include "netd/model/departed.hpp"
+#include "netd/model/ended.hpp"
 #include "netd/model/routes.hpp"
 
 #include <doctest/doctest.h>

@@ -1,3 +1,4 @@
+#include "config/base/effort.hpp"
 #include "config/base/random.hpp"
 #include "netd/model/ranges.hpp"
 #include "netd/upkeep/fit.hpp"
@@ -16,8 +17,12 @@ using texts = std::vector<std::string>;
 struct cluster_at {
   explicit cluster_at(const texts& addresses) {
     for (std::size_t i = 1; i <= addresses.size(); ++i)
-      all["n" + std::to_string(i)] = {addresses[i - 1], "10.244." + std::to_string(i) + ".0/24",
-                                      true, true, instant{std::chrono::seconds{i}}, true};
+      all["n" + std::to_string(i)] = {addresses[i - 1],
+                                      "10.244." + std::to_string(i) + ".0/24",
+                                      true,
+                                      true,
+                                      instant{std::chrono::seconds{i}},
+                                      true};
   }
 
   fitted of(const std::string& node, const std::vector<host::route>& more = {},
@@ -32,10 +37,11 @@ struct cluster_at {
       machine.routes.push_back({{"0.0.0.0/0", address_in(address + "/24", 1), "eth0"}});
     for (const auto& r : more)
       machine.routes.push_back({r});
+    reaches probed;
     for (const auto& [name, n] : all)
       for (int i = 0; i < probes; ++i)
-        machine.probed.note(n.address, nodes_answer, gateways_answer);
-    return fit(o, plan_pod_network(o, all), machine);
+        probed.note(n.address, nodes_answer, gateways_answer);
+    return fit(o, all, machine, probed);
   }
 
   std::map<std::string, node_network> all;
@@ -145,8 +151,10 @@ TEST_CASE("reach: rounds are bounded, all nodes get a turn, and one answer ends 
   for (int i = 0; i < 100; ++i)
     nodes.push_back("10.1.0." + std::to_string(i));
   reaches known;
+  for (const auto& one : nodes)
+    known.want(one, true);
   for (int round = 0; round < 8; ++round) {
-    const auto now = known.next(nodes);
+    const auto now = known.next();
     CHECK(now.size() == reaches::most_probed);
     for (const auto& one : now)
       known.note(one, true, one != nodes[5]);
@@ -156,7 +164,9 @@ TEST_CASE("reach: rounds are bounded, all nodes get a turn, and one answer ends 
   known.note(nodes[5], true, true);
   known.note(nodes[5], true, false);
   CHECK(known.of(nodes[5]) == reach::doubted);
-  CHECK(known.next({}).empty());
+  for (const auto& one : nodes)
+    known.want(one, false);
+  CHECK(known.next().empty());
   CHECK(known.of(nodes[5]) == reach::untried);
 }
 
@@ -179,6 +189,107 @@ TEST_CASE("fit: exactly one network serves pods, and no route takes from a netwo
     for (const auto& r : f.plan.routes)
       CHECK_FALSE(overlap(vpn, *ipv4_range::parse(r.destination)));
   }
+}
+
+const podnet_options of_n0{
+  .node = "n0", .cluster_cidr = "10.244.0.0/16", .service_cidr = "10.96.0.0/12"};
+
+machine_networks machine_with(const std::vector<host::route>& more) {
+  machine_networks out{.address = "192.0.2.10"};
+  out.routes = {{{out.address, "", "eth0"}, false, false, true},
+                {{"192.0.2.0/24", "", "eth0"}},
+                {{"0.0.0.0/0", "192.0.2.1", "eth0"}}};
+  for (const auto& r : more)
+    out.routes.push_back({r});
+  return out;
+}
+
+/// All that a fitting says, after its plan has changed `routes`.
+texts said_by(fitting& f, std::map<std::string, std::string>& routes) {
+  const auto plan = f.take_plan();
+  if (plan.whole)
+    routes.clear();
+  for (const auto& destination : plan.gone)
+    routes.erase(destination);
+  for (const auto& r : plan.routes)
+    routes[r.destination] = r.via;
+  const auto now = f.now();
+  texts out{summary(now),
+            joined(now.spared),
+            joined(now.ceded),
+            std::to_string(now.far),
+            plan.waits ? "waits" : "",
+            plan.yields ? "yields" : ""};
+  for (const auto& one : now.findings)
+    out.push_back(one.found);
+  for (const auto& n : f.to_probe())
+    out.push_back(n.address);
+  for (const auto& [destination, via] : routes)
+    out.push_back(joined({destination, via}));
+  return out;
+}
+
+TEST_CASE("fit: following nodes and probes one by one gives what looking at all does") {
+  random_source random{30};
+  const std::vector<host::route> odd{{"10.244.2.0/24", "", "tun0"},
+                                     {"10.244.3.0/24", "192.0.2.11", "eth0"},
+                                     {"10.244.4.0/24", "192.0.2.1", "eth0"},
+                                     {"10.244.0.0/16", "192.0.2.1", "eth0"},
+                                     {"10.0.0.0/8", "", "eth0"}};
+  const texts addresses{"192.0.2.10", "192.0.2.11", "192.0.2.12", "172.16.0.5", "172.16.0.6",
+                        "172.16.0.7", "172.17.0.5", "10.100.0.5", "10.244.5.5"};
+  for (int round = 0; round < 60; ++round) {
+    auto some = odd;
+    std::erase_if(some, [&](const auto&) { return random.chance(3, 4); });
+    const auto machine = machine_with(some);
+    fitting followed{of_n0};
+    fitting whole{of_n0};
+    followed.set_machine(machine);
+    std::map<std::string, std::string> followed_routes;
+    std::map<std::string, std::string> whole_routes;
+    for (int step = 0; step < 80; ++step) {
+      const auto number = step == 0 ? 0 : random.below(9);
+      const auto& address = addresses[number == 0 ? 0 : random.below(addresses.size())];
+      node_changes change;
+      auto& n = change.nodes["n" + std::to_string(number)];
+      if (random.chance(5, 6))
+        n = node_network{address,
+                         "10.244." + std::to_string(random.below(9)) + ".0/24",
+                         random.chance(7, 8),
+                         random.chance(7, 8),
+                         instant{std::chrono::seconds{random.below(9)}},
+                         random.chance(7, 8)};
+      const bool answers = random.chance(1, 5);
+      for (auto* f : {&followed, &whole}) {
+        f->put(change);
+        for (const auto& one : f->to_probe())
+          f->note_probe(one.address, true, answers);
+      }
+      whole.set_machine(machine);
+      REQUIRE(joined(said_by(followed, followed_routes)) == joined(said_by(whole, whole_routes)));
+    }
+  }
+}
+
+TEST_CASE("fit: among many nodes, one that comes or goes costs one route") {
+  fitting f{of_n0};
+  f.set_machine(machine_with({}));
+  node_changes all{.whole = true};
+  for (int i = 0; i < 200; ++i)
+    all.nodes["n" + std::to_string(i)] =
+      node_network{(i % 2 == 0 ? "192.0.2." : "172.16.0.") + std::to_string(10 + i),
+                   "10.244." + std::to_string(i) + ".0/24", true, true};
+  f.put(all);
+  CHECK(f.take_plan().routes.size() == 99);
+  const auto visited = effort::spent.visited;
+  f.put({.nodes = {{"n2", std::nullopt},
+                   {"far", node_network{"172.16.0.250", "10.244.251.0/24", true, true}},
+                   {"near", node_network{"192.0.2.250", "10.244.250.0/24", true, true}}}});
+  const auto plan = f.take_plan();
+  CHECK_FALSE(plan.whole);
+  CHECK(plan.routes == std::vector<host::route>{{"10.244.250.0/24", "192.0.2.250", ""}});
+  CHECK(std::ranges::count(plan.gone, "10.244.2.0/24") == 1);
+  CHECK(effort::spent.visited - visited == 3);
 }
 
 TEST_CASE("ranges: merging keeps exactly the addresses") {

@@ -1,9 +1,11 @@
+#include "config/base/effort.hpp"
 #include "netd/host/bridged.hpp"
 #include "netd/host/link.hpp"
 #include "netd/host/sysctl.hpp"
 #include "netd/podnet/pod_network.hpp"
 #include "netd/proxy/modes.hpp"
 #include "netd/proxy/nftables/table.hpp"
+#include "netd/upkeep/upkeep.hpp"
 #include "tests/unit/netd/podnet/spaces.hpp"
 
 #include <doctest/doctest.h>
@@ -153,6 +155,53 @@ TEST_CASE("host gateway: routes, kernel settings and the CNI file are set, heale
     CHECK_RETURN(expect(!host::link_exists("cbr0"), "the bridge is gone"));
     OR_RETURN(forward, host::read_sysctl("net/ipv4/ip_forward"));
     return expect(forward == "0", "the setting is as it was found");
+  }));
+}
+
+TEST_CASE("upkeep: it looks at all nodes only after somebody else has changed routes") {
+  if (!is_root())
+    return;
+  folder data;
+  space here;
+  CHECK(within(here, [&]() -> result<void> {
+    CHECK_RETURN(host::create_bridge("eth0", "10.99.0.11/24"));
+    const auto options = options_of(data, "n1");
+    auto all = std::make_shared<upkeep>(
+      upkeep::parts{options, nullptr, std::make_unique<host_gateway>(options),
+                    [] { return surroundings{.address = "10.99.0.11"}; }});
+    const auto pods = all->as_pod_network();
+    auto has_routes = [](std::size_t n) { return host::own_routes().value().size() == n; };
+    auto comes_to_rest = [&] { // the kernel tells of a link's carrier a little later
+      for (int round = 0; round < 10; ++round) {
+        const auto visited = effort::spent.visited;
+        if (all->look_at_network().empty() && effort::spent.visited == visited)
+          return true;
+      }
+      return false;
+    };
+    CHECK_RETURN(pods->apply({.nodes = {nodes.begin(), nodes.end()}, .whole = true}));
+    CHECK_RETURN(expect(comes_to_rest() && has_routes(1), "a check looks at no node"));
+    bool alone = false;
+    for (int round = 0; round < 10 && !alone; ++round) {
+      const auto visited = effort::spent.visited;
+      CHECK_RETURN(pods->apply({.nodes = {{"n3", node_network{"10.99.0.13", "10.244.3.0/24"}}}}));
+      CHECK_RETURN(expect(has_routes(2), "a new node has its route"));
+      CHECK_RETURN(host::create_bridge("other", ""));
+      CHECK_RETURN(pods->apply({.nodes = {{"n3", std::nullopt}}}));
+      CHECK_RETURN(host::delete_link("other"));
+      alone = all->look_at_network().empty() && effort::spent.visited == visited + 2;
+    }
+    CHECK_RETURN(expect(alone && has_routes(1), "own routes and idle links cause no look"));
+    CHECK_RETURN(host::delete_route("10.244.2.0/24"));
+    CHECK_RETURN(expect(all->look_at_network().size() == 1 && has_routes(1), "a route is back"));
+    CHECK_RETURN(expect(comes_to_rest(), "it rests again"));
+    CHECK_RETURN(host::set_down("eth0"));
+    CHECK_RETURN(host::set_up("eth0"));
+    CHECK_RETURN(pods->apply({}));
+    CHECK_RETURN(expect(has_routes(1), "routes that went with their link are back"));
+    std::filesystem::remove(options.cni_file);
+    CHECK_RETURN(pods->apply({}));
+    return expect(std::filesystem::exists(options.cni_file), "the CNI file is back");
   }));
 }
 

@@ -1,28 +1,77 @@
+#include "config/base/random.hpp"
 #include "netd/proxy/nftables/listing.hpp"
 #include "tests/unit/netd/proxy/spaces.hpp"
+
+#include <algorithm>
 
 namespace troupe::netd {
 namespace {
 
+nft_elements::maps elements_of(const service_route& route) {
+  nft_elements all;
+  all.put("default/web", {route});
+  all.applied();
+  return all.shown();
+}
+
 TEST_CASE("nftables rules: a service is one verdict and one element per endpoint") {
-  auto r = rules({web({{"10.244.1.2", 8080}, {"10.244.2.3", 8080}}, 30080)});
-  std::vector<std::string> chains;
-  for (const auto& c : r.chains)
-    chains.push_back(c.name());
-  CHECK(chains == std::vector<std::string>{"n2", "s2", "mn2"});
-  CHECK(r.elements["services"]
-        == std::map<std::string, std::string>{{"10.96.0.20 . tcp . 80", "goto s2"}});
-  CHECK(r.elements["se2"]["10.96.0.20 . tcp . 80 . 1"] == "10.244.2.3 . 8080");
-  CHECK(r.elements["nodeports"]["tcp . 30080"] == "goto mn2");
-  CHECK(r.elements["ne2"]["tcp . 30080 . 0"] == "10.244.1.2 . 8080");
-  CHECK(r.elements["hairpin"].contains("10.244.1.2 . 10.244.1.2"));
+  auto r = elements_of(web({{"10.244.1.2", 8080}, {"10.244.2.3", 8080}}, 30080));
+  CHECK(r["services"] == std::map<std::string, std::string>{{"10.96.0.20 . tcp . 80", "goto s2"}});
+  CHECK(r["sslots"]["10.96.0.20 . tcp . 80 . 1"] == "10.244.2.3 . 8080");
+  CHECK(r["nodeports"]["tcp . 30080"] == "goto mn2");
+  CHECK(r["nslots"]["tcp . 30080 . 0"] == "10.244.1.2 . 8080");
+  CHECK(r["hairpin"].contains("10.244.1.2 . 10.244.1.2"));
 }
 
 TEST_CASE("nftables rules: without endpoints a node port is refused, a cluster IP has no verdict") {
-  auto r = rules({web({}, 30080)});
-  CHECK(r.elements["services"].empty());
-  CHECK(r.elements["refused_services"].contains("10.96.0.20 . tcp . 80"));
-  CHECK(r.elements["refused"].contains("tcp . 30080"));
+  auto r = elements_of(web({}, 30080));
+  CHECK(r["services"].empty());
+  CHECK(r["refused_services"].contains("10.96.0.20 . tcp . 80"));
+  CHECK(r["refused"].contains("tcp . 30080"));
+}
+
+TEST_CASE("nftables rules: at every count the draws find an endpoint, and each as often") {
+  for (std::size_t count = 1; count <= route_table::most_per_service; ++count) {
+    double missed = 1;
+    double last_slot = 0; // its chance, which is the least
+    for (auto below : draws_for(capacity_for(count))) {
+      last_slot += below >= count ? missed / static_cast<double>(below) : 0;
+      missed *= below > count ? 1 - static_cast<double>(count) / static_cast<double>(below) : 0;
+    }
+    REQUIRE((missed == 0 && last_slot * static_cast<double>(count) > 0.9999));
+  }
+}
+
+TEST_CASE("nftables elements: slots stay dense, and one endpoint changes few elements") {
+  random_source random{11};
+  nft_elements all;
+  auto route = web({});
+  auto& set = route.ways[0].endpoints;
+  for (int step = 0; step < 1500; ++step) {
+    const endpoint one{"10.244.1." + std::to_string(random.below(40)),
+                       static_cast<std::uint16_t>(random.between(80, 81))};
+    random.chance(step / 300 % 2 == 0 ? 4 : 1, 5) ? set.insert(one) : set.erase(one);
+    const bool switches = random.chance(1, 50);
+    route.sticky_seconds = switches ? 600 - route.sticky_seconds : route.sticky_seconds;
+    const auto before = all.shown();
+    all.put("default/web", {route});
+    REQUIRE(all.shown() == before);
+    const auto script = all.change_script(options);
+    if (!switches && !all.needs_chains())
+      REQUIRE(std::ranges::count(script, '\n') + std::ranges::count(script, ',') <= 9);
+    all.applied();
+    auto now = all.shown();
+    auto fresh = elements_of(route);
+    for (auto* maps : {&now, &fresh}) { // which slot an endpoint has is free
+      auto& slots = (*maps)[slots_map("s", route.over, route.sticky_seconds != 0)];
+      std::multiset<std::string> values;
+      for (const auto& [key, value] : slots)
+        values.insert(value);
+      for (auto& [key, value] : slots)
+        value = values.extract(values.begin()).value();
+    }
+    REQUIRE(now == fresh);
+  }
 }
 
 TEST_CASE("nftables elements: equal states need no script, a change names only what differs") {
@@ -51,7 +100,8 @@ TEST_CASE("nftables elements: what two services want stays until the last one go
   all.applied();
   all.put("default/other", {});
   CHECK(all.change_script(options).find("delete element ip troupe hairpin") != std::string::npos);
-  CHECK(all.services().empty());
+  all.applied();
+  CHECK(all.shown().empty());
 }
 
 TEST_CASE("nftables elements: an address that changes hands in one step is replaced, not lost") {
@@ -62,8 +112,9 @@ TEST_CASE("nftables elements: an address that changes hands in one step is repla
   all.put("default/old", {});
   auto script = all.change_script(options);
   CHECK(script.find("services") == std::string::npos); // the verdict is the same
-  CHECK(script.find("add element ip troupe se1 { 10.96.0.20 . tcp . 80 . 0 : 10.244.1.3 . 8080 }")
-        != std::string::npos);
+  CHECK(
+    script.find("add element ip troupe sslots { 10.96.0.20 . tcp . 80 . 0 : 10.244.1.3 . 8080 }")
+    != std::string::npos);
 }
 
 TEST_CASE("nftables elements: after a loss everything differs, and nothing is deleted") {

@@ -5,6 +5,7 @@
 
 #include <array>
 #include <fcntl.h>
+#include <list>
 #include <poll.h>
 #include <thread>
 
@@ -113,6 +114,36 @@ TEST_CASE("nftables table: a client with session affinity comes back to its endp
     auto by_port = ask("10.244.1.2", 30080);
     for (int i = 0; i < 12; ++i)
       CHECK_RETURN(expect(ask("10.244.1.2", 30080) == by_port, "the node port is sticky, too"));
+    return {};
+  }));
+}
+
+TEST_CASE("nftables table: where slots are empty, all endpoints and no others get connections") {
+  if (skipped_without_root())
+    return;
+  CHECK(in_own_namespace([]() -> result<void> {
+    CHECK_RETURN(host::set_up("lo"));
+    CHECK_RETURN(host::create_bridge("br0", "10.244.1.2/8"));
+    std::list<letter_server> servers;
+    auto route = web({});
+    auto& set = route.ways[0].endpoints;
+    for (std::uint16_t letter = 'a'; letter < 'a' + 21; ++letter) {
+      servers.emplace_back("10.244.1.2", letter, static_cast<char>(letter));
+      set.insert({"10.244.1.2", letter});
+    }
+    OR_RETURN(auto table, open_proxy({.families = {options}}));
+    while (set.size() > 16) {
+      CHECK_RETURN(table->apply(only({route})));
+      endpoint_set heard;
+      for (int i = 0; i < 500; ++i) { // one is left out in fewer than a millionth of the runs
+        const auto said = ask("10.96.0.20", 80);
+        CHECK_RETURN(expect(said.size() == 1, "each connection is answered"));
+        heard.insert({"10.244.1.2", static_cast<std::uint16_t>(said[0])});
+      }
+      CHECK_RETURN(expect(heard == set, "exactly the endpoints answer"));
+      set.erase(set.sorted().front());
+      set.erase(set.sorted().front());
+    }
     return {};
   }));
 }

@@ -1,0 +1,107 @@
+#include "netd/host/route_watch.hpp"
+
+#include "netd/host/netlink.hpp"
+
+#include <algorithm>
+#include <arpa/inet.h>
+#include <array>
+#include <cerrno>
+#include <linux/rtnetlink.h>
+#include <net/if.h>
+#include <netlink/attr.h>
+#include <netlink/msg.h>
+#include <sys/socket.h>
+#include <utility>
+
+namespace troupe::host {
+namespace {
+
+/// Of a notification about a route; empty unless the route is one of Troupe's.
+std::string own_destination(nlmsghdr* message) {
+  const auto* about = static_cast<const rtmsg*>(nlmsg_data(message));
+  auto* to = nlmsg_find_attr(message, sizeof(rtmsg), RTA_DST);
+  if (about->rtm_protocol != route_protocol || about->rtm_table != RT_TABLE_MAIN || to == nullptr)
+    return {};
+  std::array<char, INET_ADDRSTRLEN> text{};
+  inet_ntop(AF_INET, nla_data(to), text.data(), text.size());
+  return text.data() + ('/' + std::to_string(about->rtm_dst_len));
+}
+
+} // namespace
+
+struct route_watch::connection {
+  nl_socket socket;
+  alignas(nlmsghdr) std::array<char, 32768> buffer{};
+};
+
+route_watch::route_watch() = default;
+route_watch::~route_watch() = default;
+
+result<std::vector<listed_route>> route_watch::list() {
+  if (!connection_) {
+    OR_RETURN(auto socket, open_netlink());
+    if (nl_socket_add_memberships(socket.get(), RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV4_IFADDR,
+                                  RTNLGRP_LINK, 0)
+        == 0) {
+      connection_ = std::make_unique<connection>();
+      connection_->socket = std::move(socket);
+    }
+  }
+  pass_over({}, {});
+  routes_ = true;
+  OR_RETURN(auto all, listed_routes());
+  std::set<std::string> devices;
+  for (const auto& r : all)
+    if (!r.device.empty())
+      devices.insert(r.device);
+  routed_.clear();
+  for (const auto& name : devices)
+    routed_.insert(static_cast<int>(if_nametoindex(name.c_str())));
+  routes_ = routed_.contains(0); // one has just gone
+  return all;
+}
+
+bool route_watch::routes_changed() {
+  pass_over({}, {});
+  return routes_;
+}
+
+bool route_watch::take_links_changed() {
+  pass_over({}, {});
+  return std::exchange(links_, false);
+}
+
+void route_watch::pass_over(const std::vector<route>& set,
+                            const std::vector<std::string>& deleted) {
+  if (!connection_)
+    return doubt();
+  auto note = [&](nlmsghdr* message) {
+    const auto type = message->nlmsg_type;
+    if (type == RTM_NEWROUTE)
+      routes_ |= std::ranges::count(set, own_destination(message), &route::destination) == 0;
+    else if (type == RTM_DELROUTE)
+      routes_ |= std::ranges::count(deleted, own_destination(message)) == 0;
+    else
+      links_ = true;
+    // An interface that goes down loses its routes without a word about them.
+    if (type == RTM_NEWLINK || type == RTM_DELLINK)
+      routes_ |= routed_.contains(static_cast<const ifinfomsg*>(nlmsg_data(message))->ifi_index);
+  };
+  auto& buffer = connection_->buffer;
+  for (;;) {
+    const auto size = recv(nl_socket_get_fd(connection_->socket.get()), buffer.data(),
+                           buffer.size(), MSG_DONTWAIT | MSG_TRUNC);
+    if (size < 0 && errno == EAGAIN)
+      return;
+    if (size <= 0 || std::cmp_greater(size, buffer.size())) { // such as an overflow
+      connection_.reset();
+      return doubt();
+    }
+    auto left = static_cast<int>(size);
+    for (auto* message = reinterpret_cast<nlmsghdr*>(buffer.data()); nlmsg_ok(message, left) != 0;
+         message = nlmsg_next(message, &left))
+      note(message);
+  }
+}
+
+} // namespace troupe::host
