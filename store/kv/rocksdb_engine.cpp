@@ -60,13 +60,26 @@ private:
   std::string kinds_;
 };
 
+/// Flushed files are merged with others of their size, and with the oldest only when they have
+/// grown as large. Writes go to keys all over the store, so merging by levels would rewrite most of
+/// it for every few flushes (docs/adr/0044).
+void merge_by_size(rocksdb::Options& out) {
+  out.compaction_style = rocksdb::kCompactionStyleUniversal;
+  out.level0_file_num_compaction_trigger = 16; // these three count sorted runs
+  out.level0_slowdown_writes_trigger = 100;    // not while one merge of everything runs
+  out.level0_stop_writes_trigger = 128;
+  out.compaction_options_universal.min_merge_width = 6;
+  out.compaction_options_universal.max_size_amplification_percent = 100;
+  out.periodic_compaction_seconds = 3600; // what was deleted leaves the disk under few writes, too
+}
+
 rocksdb::Options settings(const rocksdb_options& wanted) {
   rocksdb::BlockBasedTableOptions table;
-  table.block_cache = rocksdb::NewLRUCache(wanted.cache_bytes);
+  table.block_cache = rocksdb::NewLRUCache(wanted.cache_bytes, 0); // one shard: an index fits in
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
   table.cache_index_and_filter_blocks = true;
   table.pin_l0_filter_and_index_blocks_in_cache = true;
-  table.block_size = 16U << 10U;
+  table.block_size = 32U << 10U;
   rocksdb::Options out;
   out.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   out.write_buffer_size = wanted.write_buffer_bytes;
@@ -76,10 +89,8 @@ rocksdb::Options settings(const rocksdb_options& wanted) {
   if (!wanted.remembered.empty())
     out.memtable_insert_with_hint_prefix_extractor =
       std::make_shared<const kind_of_row>(wanted.remembered);
-  // What is flushed is merged away soon: compressing it twice would cost the writers.
-  out.compression_per_level = {rocksdb::kNoCompression, rocksdb::kLZ4Compression};
-  out.compression = rocksdb::kLZ4Compression;
-  out.level_compaction_dynamic_level_bytes = true;
+  merge_by_size(out);
+  out.compression = rocksdb::kLZ4Compression; // flushes too: sizes are compared as they are on disk
   out.target_file_size_base = 32U << 20U;
   out.keep_log_file_num = 2; // RocksDB's own text log
   out.max_log_file_size = 4U << 20U;
@@ -191,7 +202,6 @@ public:
     how.snapshot = at;
     how.fill_cache = false;
     how.total_order_seek = true;
-    how.readahead_size = 256U << 10U;
     if (!to_.empty())
       how.iterate_upper_bound = &bound_;
     rows_.reset(db.NewIterator(how));
