@@ -184,12 +184,15 @@ public:
 
 private:
   /// In steps that are on the disk before the next one begins: whoever syncs a few bytes of another
-  /// file meanwhile does not wait behind all of this.
+  /// file meanwhile does not wait behind all of this. And in small writes: Linux caches a file in
+  /// pieces as large as those, and each later write and sync walks all blocks of its piece.
   static result<void> fill(posix_file& f, std::uint64_t size) {
-    const std::string zeros(std::min<std::uint64_t>(size, 1U << 20), '\0');
+    constexpr std::uint64_t step = 1U << 20;
+    const std::string zeros(16U << 10, '\0');
     for (std::uint64_t at = 0; at < size; at += zeros.size()) {
       CHECK_RETURN(f.write_at(at, std::string_view{zeros}.substr(0, size - at)));
-      f.push_out(at, zeros.size());
+      if (auto end = at + zeros.size(); end % step == 0)
+        f.push_out(end - step, step);
     }
     return f.sync();
   }
