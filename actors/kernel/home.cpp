@@ -60,14 +60,21 @@ bool home::begin_turn() {
   return awake_;
 }
 
+void home::wake_by(caf::actor_clock::time_point due, caf::actor_clock::time_point now) {
+  if (!wakes_.empty() && *wakes_.begin() <= due)
+    return;
+  wakes_.insert(due);
+  wake_(due - now);
+}
+
 void home::after(duration delay, caf::strong_actor_ptr to, caf::mailbox_element_ptr message) {
-  auto due = system_.clock().now() + delay;
+  auto now = system_.clock().now();
+  auto due = now + delay;
   std::lock_guard lock{mutex_};
   if (!wake_)
     return system_.clock().schedule_message(due, std::move(to), std::move(message));
-  const auto added = later_.emplace(due, later{std::move(to), std::move(message)});
-  if (added == later_.begin()) // not in one expression: begin() may be evaluated first
-    wake_(delay);
+  later_.emplace(due, later{std::move(to), std::move(message)});
+  wake_by(due, now);
 }
 
 void home::ring() {
@@ -80,8 +87,9 @@ void home::ring() {
     auto end = later_.upper_bound(now);
     for (auto it = later_.begin(); it != end; it = later_.erase(it))
       due.push_back(std::move(it->second));
+    wakes_.erase(wakes_.begin(), wakes_.upper_bound(now));
     if (wake_ && !later_.empty())
-      wake_(later_.begin()->first - now);
+      wake_by(later_.begin()->first, now);
   }
   for (auto& one : due)
     one.to->get()->enqueue(std::move(one.message), nullptr);

@@ -18,6 +18,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <vector>
 
 namespace troupe::kernel {
@@ -50,6 +51,8 @@ private:
   /// Puts what waits into `turn_`; false: nothing does, and the next job wakes.
   bool begin_turn();
   void ring(); // what was to be delivered by now
+  /// With the lock held. Nothing is done if the thread is woken by then anyway.
+  void wake_by(caf::actor_clock::time_point due, caf::actor_clock::time_point now);
 
   caf::actor_system& system_;
   std::unique_ptr<outside> door_;
@@ -65,6 +68,7 @@ private:
     caf::mailbox_element_ptr message;
   };
   std::multimap<caf::actor_clock::time_point, later> later_;
+  std::set<caf::actor_clock::time_point> wakes_; // that were ordered and are still to come
 };
 
 } // namespace troupe::kernel

@@ -202,6 +202,19 @@ TEST_CASE("home: a timer that is the earliest has the thread woken for it") {
   CHECK(wakes == std::vector<duration>{2h, 1h});
 }
 
+TEST_CASE("home: the thread is not woken twice for one timer") {
+  stage s;
+  std::vector<duration> wakes;
+  home quiet{s.system, [&](duration delay) { wakes.push_back(delay); }};
+  auto to = caf::actor_cast<caf::strong_actor_ptr>(spawn_walker(s.away("far")));
+  auto told = std::make_shared<std::promise<std::thread::id>>();
+  quiet.after(1h, to, make_element(nullptr, {}, tell_thread{}));
+  quiet.after(0s, to, make_element(nullptr, {}, tell_thread{told}));
+  quiet.run();
+  CHECK(told->get_future().get() != this_thread());
+  CHECK(wakes == std::vector<duration>{1h, 0s});
+}
+
 TEST_CASE("home: what was to be told later is told by the scheduler's clock once it is closed") {
   stage s;
   auto near = spawn_walker(s.at_home("near"));
