@@ -12,7 +12,7 @@ void answer_all(host_ptr self, const std::vector<raft::entry>& entries,
   auto& s = self->state;
   bool followed = false;
   for (std::size_t i = 0; i < done.size(); ++i) {
-    s.proposals.recent[entries[i].index] = {.term = entries[i].term, .what = done[i].result};
+    s.proposals.recent.push_back({.term = entries[i].term, .what = done[i].result});
     settle_write(self, entries[i].index, entries[i].term, &done[i].result);
     for (const auto& c : done[i].changes) {
       kernel::trace::also_caused_by(c->cause);
@@ -21,7 +21,7 @@ void answer_all(host_ptr self, const std::vector<raft::entry>& entries,
     }
   }
   while (s.proposals.recent.size() > kept_outcomes)
-    s.proposals.recent.erase(s.proposals.recent.begin());
+    s.proposals.recent.pop_front();
   if (s.with.store.state->left_out_changes())
     reset_hub(self);
   else if (followed)
@@ -93,6 +93,7 @@ void apply(host_ptr self, std::vector<raft::entry> entries) {
     s.slice_applied = s.applied;
     schedule_flush(self);
   }
+  propose_soon(self);
   serve_views(self);
   tell_scope(self);
   settle_members(self);

@@ -33,6 +33,8 @@ void note_leadership(host_ptr self, const raft::leadership& now) {
     s.membership.leads_since = steady(self);
   s.letters.held.clear(); // of a term that is over
   s.letters.awaited.clear();
+  s.proposals.last_placed = {};
+  propose_soon(self);
   self->tell(s.with.hub, leader_changed{});
   tell_scope(self);
 }

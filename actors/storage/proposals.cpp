@@ -7,6 +7,7 @@ namespace troupe::storage {
 namespace {
 
 constexpr duration forward_deadline = 5s;
+constexpr std::size_t forwards_at_once = 2; // unanswered; further writes gather
 
 failure nothing_done(std::string why) {
   return {.reason = reason::unavailable,
@@ -36,14 +37,15 @@ void place_all(host_ptr self, promises& all, log_index first, term_id term) {
     s.proposals.placed.emplace(at, placed_write{term, all[i]});
     if (at > s.applied)
       continue;
-    auto known = s.proposals.recent.find(at);
-    if (known != s.proposals.recent.end())
-      settle_write(self, at, known->second.term, &known->second.what);
-    else
+    if (const auto& recent = s.proposals.recent; s.applied - at < recent.size()) {
+      const auto& known = recent[recent.size() - 1 - (s.applied - at)];
+      settle_write(self, at, known.term, &known.what);
+    } else {
       fail_writes_up_to(
         self, at,
         {.reason = reason::timeout,
          .message = "the write's outcome is unknown: it was overtaken by a snapshot"});
+    }
   }
 }
 
@@ -85,6 +87,7 @@ void propose_there(host_ptr self, const peer_actor& leader, std::vector<waiting_
   }
   self->ask(leader, std::move(question), forward_deadline).then([self, number](result<proposed> r) {
     auto those = std::move(self->state.proposals.forwarded.extract(number).mapped());
+    propose_soon(self);
     if (!r)
       return fail_all(self, those, r.error());
     if (r->accepted)
@@ -97,6 +100,19 @@ void propose_there(host_ptr self, const peer_actor& leader, std::vector<waiting_
                        .retry_after_seconds = 1});
     fail_all(self, those, nothing_done("the master that led leads no more"));
   });
+}
+
+/// A master alone sends no letters, and its log's thread merges the syncs.
+std::optional<instant> batch_due(const replica_host& s) {
+  return s.proposals.batch.due(s.leadership.role == raft::role_name::leader
+                                 ? s.members.members.size() > 1
+                                     && s.applied < s.proposals.last_placed
+                                 : s.proposals.forwarded.size() >= forwards_at_once);
+}
+
+void note_batch_cause(proposals& of) {
+  if (of.writes.empty() && of.of_peers.empty())
+    of.batch_cause = kernel::trace::current_cause();
 }
 
 } // namespace
@@ -117,8 +133,49 @@ replica_host::~replica_host() {
     w.to.answer(unknown);
 }
 
+void gather_write(host_ptr self, waiting_write w, bool renewal) {
+  auto& p = self->state.proposals;
+  note_batch_cause(p);
+  if (renewal)
+    p.batch.add_renewal(w.command.size(), steady(self));
+  else
+    p.batch.add(1, w.command.size(), steady(self));
+  ++p.under_way;
+  p.writes.push_back(std::move(w));
+  propose_soon(self);
+}
+
+void gather_proposal(host_ptr self, waiting_proposal p) {
+  auto& s = self->state;
+  note_batch_cause(s.proposals);
+  std::size_t bytes = 0;
+  for (const auto& c : p.commands)
+    bytes += c.size();
+  s.proposals.batch.add(p.commands.size(), bytes, steady(self));
+  s.proposals.of_peers.push_back(std::move(p));
+  propose_soon(self);
+}
+
+void propose_soon(host_ptr self) {
+  auto& s = self->state;
+  auto due = batch_due(s);
+  if (!due)
+    return;
+  const kernel::trace::scope caused{s.proposals.batch_cause};
+  auto now = steady(self);
+  if (*due <= now)
+    return schedule_flush(self);
+  if (now < s.proposals.alarm && s.proposals.alarm <= *due)
+    return; // that flush comes here again
+  s.proposals.alarm = *due;
+  self->after(*due - now, flush_queues{});
+}
+
 void propose_waiting(host_ptr self) {
   auto& s = self->state;
+  if (auto due = batch_due(s); !due || steady(self) < *due)
+    return propose_soon(self);
+  s.proposals.batch.taken();
   auto writes = std::exchange(s.proposals.writes, {});
   auto of_peers = std::exchange(s.proposals.of_peers, {});
   if (s.leadership.role == raft::role_name::leader && !(writes.empty() && of_peers.empty()))
@@ -157,8 +214,10 @@ void answer_proposal(host_ptr self, const raft::answer& a) {
       if (accepted)
         s.letters.awaited[part.from] = at - 1;
     }
-    if (accepted)
+    if (accepted) {
+      s.proposals.last_placed = at - 1;
       return place_all(self, own, a.first.index, a.first.term);
+    }
     return fail_all(self, own,
                     busy ? failure{.reason = reason::too_many_requests,
                                    .message = "too many writes are under way",

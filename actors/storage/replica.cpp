@@ -96,10 +96,9 @@ kernel::reply<transacted> take_write(host_ptr self, const transact& m) {
   if (is_behind(self)) // it would be done, and not be seen here
     return kernel::answer(refused_for_room(self));
   auto to = self->promise<transacted>();
-  ++s.proposals.under_way;
-  s.proposals.writes.push_back(
-    {encoded(m.what, s.with.store.keys, agreed_version(self)), to, makes_grow(m.what)});
-  schedule_flush(self);
+  gather_write(self,
+               {encoded(m.what, s.with.store.keys, agreed_version(self)), to, makes_grow(m.what)},
+               kernel::is_urgent(*self));
   return to;
 }
 
@@ -127,8 +126,7 @@ kernel::reply<proposed> take_proposal(host_ptr self, const propose& m) {
     return kernel::answer(refused_for_room(self));
   auto to = self->promise<proposed>();
   auto from = kernel::current_peer(*self);
-  s.proposals.of_peers.push_back({m.commands, to, from ? id_of(self, from->name) : raft::nobody});
-  schedule_flush(self);
+  gather_proposal(self, {m.commands, to, from ? id_of(self, from->name) : raft::nobody});
   return to;
 }
 
