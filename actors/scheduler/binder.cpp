@@ -6,8 +6,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include <deque>
-
 namespace troupe::scheduler {
 namespace {
 
@@ -16,8 +14,10 @@ namespace of = control::of;
 
 constexpr duration decide_deadline = 10s;
 constexpr duration retry_after = 100ms;
-constexpr std::size_t most_events = 64;        // under way
-constexpr std::size_t waiting_events = 20'000; // what is said beyond them is not recorded
+constexpr duration events_gather = 50ms;       // so that they share syncs, and not with a binding
+constexpr std::size_t requests_at_once = 128;  // of one namespace
+constexpr std::size_t counted_events = 4096;
+constexpr std::size_t waiting_events = 10'000;
 constexpr std::size_t most_refused = 10'000;   // remembered; beyond it all are forgotten
 
 struct binder_state {
@@ -27,10 +27,8 @@ struct binder_state {
   std::size_t under_way = 0;
   bool asking = false;
   bool lost = false; // an answer, with pods that the scheduler now takes for bound
-  control::event_book book{4096};
   random_source random;
-  std::deque<control::emit> said;
-  std::size_t events = 0;
+  std::vector<std::pair<control::emit, cause_id>> said; // Events that gather
   std::map<std::string, std::string> refused; // what the pod's status says already, by uid
 };
 using binder_pointer = kernel::self_ptr<binder_actor, binder_state>;
@@ -48,35 +46,28 @@ control::target pod_of(const pod_ref& p) {
   return {.of = of::pods, .ns = p.ns, .name = p.name, .uid = p.uid};
 }
 
-// -- events: told when there is room, never before bindings ------------------------
+// -- events -------------------------------------------------------------------------
 
 void tell_events(binder_pointer self) {
   auto& s = self->state;
-  while (s.events < most_events && !s.said.empty()) {
-    auto e = std::move(s.said.front());
-    s.said.pop_front();
-    const auto& said = s.book.note(e, self->now(), s.random);
-    ++s.events;
-    s.out.send(control::event_request(e, s.with.name, said, self->now()), 0,
-               [self](const result<client::called>&) {
-                 --self->state.events;
-                 tell_events(self);
-               });
+  for (const auto& [e, cause] : std::exchange(s.said, {})) {
+    const kernel::trace::scope caused{cause};
+    s.out.record(e, s.random);
   }
 }
 
 void say(binder_pointer self, const pod_ref& p, control::emit::kind what, std::string why,
          std::string message) {
   auto& s = self->state;
-  if (s.said.size() >= waiting_events)
-    return;
-  s.said.push_back({.about = pod_of(p),
-                    .api_version = "v1",
-                    .object_kind = "Pod",
-                    .what = what,
-                    .reason = std::move(why),
-                    .message = std::move(message)});
-  tell_events(self);
+  if (s.said.empty())
+    self->after(events_gather, proceed{});
+  s.said.emplace_back(control::emit{.about = pod_of(p),
+                                    .api_version = "v1",
+                                    .object_kind = "Pod",
+                                    .what = what,
+                                    .reason = std::move(why),
+                                    .message = std::move(message)},
+                      kernel::trace::current_cause());
 }
 
 // -- performing -------------------------------------------------------------------
@@ -244,9 +235,17 @@ binder_actor::behavior_type behave_binder(binder_pointer self, binder_settings w
   self->state.with = std::move(with);
   self->state.random = self->process().random("scheduler/events");
   const auto& as = self->state.with;
-  self->state.out.open(*self, {as.api, as.user, as.name});
+  self->state.out.open(*self, {.api = as.api,
+                               .user = as.user,
+                               .component = as.name,
+                               .at_once = requests_at_once,
+                               .waiting_events = waiting_events,
+                               .counted_events = counted_events});
   start(self);
-  return {[self](const proceed&) { ask_for_more(self); }};
+  return {[self](const proceed&) {
+    tell_events(self);
+    ask_for_more(self);
+  }};
 }
 
 } // namespace

@@ -26,8 +26,9 @@ struct binder_settings {
   scheduler_actor scheduler;
   client::api_actor api;
   api::user user;
-  std::size_t batch = 256;
-  std::size_t binds_at_once = 512;
+  // Few: a new pod waits behind all that are decided and not yet bound.
+  std::size_t batch = 64;
+  std::size_t binds_at_once = 192;
   std::string name = "default-scheduler";
 };
 /// In the leader scope.

@@ -39,6 +39,7 @@ struct remover_state {
     return std::find(all.begin(), all.end(), cleanup) != all.end();
   }};
   control::guard guard;
+  control::outbox out;
 };
 using pointer = kernel::self_ptr<remover_actor, remover_state>;
 
@@ -68,10 +69,10 @@ void take_step(pointer self, const round_ptr& r, const std::function<void()>& st
 
 void call(pointer self, const round_ptr& r, api::request what,
           std::function<void(const result<shared_bytes>&)> then) {
-  what.from = self->state.with.user;
-  what.fence = self->fence();
-  self->ask(self->state.with.api, client::call{std::move(what)}, client::call_deadline)
-    .then([self, r, then = std::move(then)](const result<client::called>& answer) {
+  auto bytes = what.resource == definitions.plural ? r->definition->body->size() : 0;
+  self->state.out.send(
+    std::move(what), bytes,
+    [self, r, then = std::move(then)](const result<client::called>& answer) {
       take_step(self, r, [&] {
         auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
         failed ? then(*failed) : then(answer->answer.body);
@@ -162,6 +163,10 @@ void start(pointer self, const std::string& name) {
 
 remover_actor::behavior_type behave(pointer self, remover_settings with) {
   self->state.guard.open(*self, {with.api, with.user, "custom-kinds-controller"});
+  self->state.out.open(*self, {.api = with.api,
+                               .user = with.user,
+                               .component = "custom-kinds-controller",
+                               .at_once = 2 * writes_at_once});
   self->state.with = std::move(with);
   self->state.doomed.keep_subscribed(self, self->state.with.definitions);
   self->after(pause, go_on{});

@@ -10,59 +10,80 @@ namespace troupe::control {
 void outbox::open(kernel::actor_core& self, settings with) {
   self_ = &self;
   with_ = std::move(with);
+  book_ = event_book{with_.counted_events};
 }
 
-void outbox::send(api::request r, std::size_t object_bytes, listener then) {
+void outbox::call(api::request r, cause_id cause, listener then) {
   r.from = with_.user;
-  r.fence = self_->fence();
   r.options.field_manager = with_.manager;
-  auto bytes = std::clamp(std::max(r.body.size(), object_bytes), least_bytes, namespace_bytes);
-  auto at = lanes_.try_emplace(r.ns).first;
-  at->second.queue.push_back(
-    {std::move(r), bytes, kernel::trace::current_cause(), std::move(then)});
-  list(at);
+  const kernel::trace::scope caused{cause};
+  self_->ask(with_.api, client::call{std::move(r)}, client::call_deadline)
+    .then([then = std::move(then)](const result<client::called>& answer) { then(answer); });
+}
+
+void outbox::send(api::request r, std::size_t object_bytes, listener then, bool first) {
+  r.fence = self_->fence();
+  auto bytes = std::min(std::max(r.body.size(), object_bytes), namespace_bytes);
+  auto ns = r.ns;
+  requests_.push(ns, {std::move(r), bytes, kernel::trace::current_cause(), std::move(then)}, first);
   flush();
 }
 
-void outbox::list(lanes::iterator at) {
-  auto& of = at->second;
-  if (of.queue.empty() && of.in_flight == 0)
-    lanes_.erase(at);
-  else if (!of.queue.empty() && of.in_flight < namespace_bytes && !std::exchange(of.listed, true))
-    turns_.push_back(at);
-}
-
 void outbox::flush() {
-  while (in_flight_ < total_bytes && !turns_.empty()) {
-    auto at = turns_.front();
-    turns_.pop_front();
-    auto next = std::move(at->second.queue.front());
-    at->second.queue.pop_front();
-    at->second.listed = false;
-    at->second.in_flight += next.bytes;
-    in_flight_ += next.bytes;
-    list(at);
-    const kernel::trace::scope caused{next.cause};
-    self_->ask(with_.api, client::call{std::move(next.request)}, client::call_deadline)
-      .then([this, at, bytes = next.bytes,
-             then = std::move(next.then)](const result<client::called>& answer) {
-        at->second.in_flight -= bytes;
-        in_flight_ -= bytes;
-        list(at);
-        flush();
-        then(answer);
-      });
+  auto has_room = [this](const std::string& ns) {
+    auto at = by_namespace_.find(ns);
+    return at == by_namespace_.end()
+           || (at->second.requests < with_.at_once && at->second.bytes < namespace_bytes);
+  };
+  while (in_flight_.bytes < total_bytes
+         && in_flight_.requests < with_.at_once + with_.at_once / 4) {
+    auto next = requests_.pop(has_room);
+    if (!next)
+      return;
+    auto at = by_namespace_.try_emplace(next->request.ns).first;
+    for (auto* of : {&at->second, &in_flight_}) {
+      ++of->requests;
+      of->bytes += next->bytes;
+    }
+    call(std::move(next->request), next->cause,
+         [this, at, bytes = next->bytes,
+          then = std::move(next->then)](const result<client::called>& answer) {
+           for (auto* of : {&at->second, &in_flight_}) {
+             --of->requests;
+             of->bytes -= bytes;
+           }
+           requests_.resume(at->first);
+           if (at->second.requests == 0)
+             by_namespace_.erase(at);
+           flush();
+           then(answer);
+         });
   }
 }
 
 void outbox::record(const emit& e, random_source& random) {
-  constexpr std::size_t most_events = 256;
-  if (events_ >= most_events || !budget_.admits(e, client::steady(self_)))
+  const bool warns = e.what == emit::kind::warning;
+  if (events_.size() >= with_.waiting_events * (warns ? 2 : 1)
+      || !budget_.admits(e, client::steady(self_)))
     return;
-  ++events_;
-  auto now = self_->now();
-  send(event_request(e, with_.component, book_.note(e, now, random), now), 0,
-       [this](const result<client::called>&) { --events_; });
+  events_.push(event_namespace(e),
+               {e, book_.note(e, self_->now(), random), kernel::trace::current_cause()});
+  flush_events();
+}
+
+void outbox::flush_events() {
+  while (events_in_flight_ < events_at_once && self_->fence()) {
+    auto next = events_.pop([](const std::string&) { return true; });
+    if (!next)
+      return;
+    ++events_in_flight_;
+    auto r = event_request(next->what, with_.component, next->said, next->said.last);
+    r.fence = self_->fence();
+    call(std::move(r), next->cause, [this](const result<client::called>&) {
+      --events_in_flight_;
+      flush_events();
+    });
+  }
 }
 
 } // namespace troupe::control

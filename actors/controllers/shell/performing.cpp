@@ -14,6 +14,8 @@ constexpr duration after_doubt = 5s;   // before a key whose write's outcome is 
 constexpr duration when_behind = 20ms; // before the cache is compared with the API again
 constexpr duration after_creating = 25ms; // what is new changes several times in a row
 constexpr duration longest_rest = 2s;     // after writes that were refused, or very large
+constexpr duration api_is_behind = 25ms;  // one write took longer
+constexpr duration longest_lull = 500ms;
 
 /// One write with what is said of it.
 struct step {
@@ -29,6 +31,7 @@ struct performance {
   std::size_t under_way = 0;
   std::size_t in_a_row = 0; // overlapping writes that succeeded
   bool large = false;       // one write alone filled the outbox
+  bool first = false;       // its next write is the first for a new object
   instant began{};
   std::optional<failure> failed;
   std::optional<failure> held_back; // why the plan was cut: it fails after its last step
@@ -38,9 +41,23 @@ using performance_ptr = std::shared_ptr<performance>;
 
 void go_on(pointer self, const performance_ptr& p);
 
+/// A write that sums up pods: the next one says all that it says.
+bool is_summary(const step& one) {
+  const auto* change = std::get_if<patch>(&one.what);
+  if (change == nullptr)
+    return false;
+  const auto& kind = change->at.of;
+  return kind == of::endpoints || kind == of::endpoint_slices
+         || (change->subresource == "status"
+             && (kind == of::replica_sets || kind == of::deployments));
+}
+
 void finish(pointer self, const performance_ptr& p) {
   auto& s = self->state;
-  --s.performing;
+  // The slower the API is, the more changes go into one summary.
+  if (auto took = steady(self) - p->began;
+      took > api_is_behind && p->steps.size() == 1 && is_summary(p->steps.front()))
+    s.lulls[p->key] = steady(self) + std::min(3 * took, longest_lull);
   s.awaited.performed(p->key);
   if (!p->failed)
     p->failed = std::move(p->held_back);
@@ -126,8 +143,10 @@ void go_on(pointer self, const performance_ptr& p) {
       auto bytes = std::max(request->body.size(), stored ? stored->body->size() : 0);
       p->large = p->large || bytes >= outbox::namespace_bytes;
       ++p->under_way;
-      s.out.send(std::move(*request), bytes,
-                 [self, p, &what](const result<client::called>& r) { answered(self, p, what, r); });
+      s.out.send(
+        std::move(*request), bytes,
+        [self, p, &what](const result<client::called>& r) { answered(self, p, what, r); },
+        std::exchange(p->first, false));
     } else {
       for (const auto& e : what.said)
         s.out.record(e, s.random);
@@ -175,6 +194,7 @@ void perform(pointer self, const std::string& key, actions plan) {
   auto p = std::make_shared<performance>();
   p->key = key;
   p->began = steady(self);
+  p->first = s.queue.haste_of(key) == haste::created;
   p->held_back = hold_back(s, key, plan);
   if (plan.full())
     s.queue.add(key); // for the rest; forgotten if this part fails
@@ -186,7 +206,6 @@ void perform(pointer self, const std::string& key, actions plan) {
     s.queue.done(key);
     return;
   }
-  ++s.performing;
   s.awaited.performing(key, steady(self));
   go_on(self, p);
 }
@@ -203,26 +222,20 @@ bool must_count(pointer self, const std::string& key, const actions& plan) {
   auto which = s.with.what.counts(s.known, key);
   if (!which)
     return false;
-  ++s.performing;
-  s.out.send(request_for(*which), 0,
-             [self, key, which,
-              planned = kernel::trace::current_cause()](const result<client::called>& answer) {
-               auto& h = self->state;
-               --h.performing;
-               note_cause(h.causes[key], planned);
-               note_cause(h.causes[key]);
-               if (auto from =
-                     answer ? trusted_from(h.known, *which, answer->answer) : std::nullopt) {
-                 h.awaited.expect(key, which->of, *from, steady(self));
-                 h.confirmed.insert(key);
-                 h.queue.done(key);
-                 h.queue.add(key);
-               } else {
-                 h.queue.done(key);
-                 h.queue.add_at(key, steady(self) + when_behind);
-               }
-               pump(self);
-             });
+  auto compare = [self, key, which,
+                  planned = kernel::trace::current_cause()](const result<client::called>& answer) {
+    auto& h = self->state;
+    note_cause(h.causes[key], planned);
+    note_cause(h.causes[key]);
+    auto from = answer ? trusted_from(h.known, *which, answer->answer) : std::nullopt;
+    if (from) {
+      h.awaited.expect(key, which->of, *from, steady(self));
+      h.confirmed.insert(key);
+    }
+    h.queue.postpone(key, steady(self) + (from ? duration{} : when_behind));
+    pump(self);
+  };
+  s.out.send(request_for(*which), 0, std::move(compare), s.queue.haste_of(key) == haste::created);
   return true;
 }
 

@@ -3,6 +3,7 @@
 #include "actors/controllers/shell/questions.hpp"
 #include "actors/controllers/shell/reconciling.hpp"
 #include "actors/controllers/shell/subject.hpp"
+#include "config/api/peek.hpp"
 
 #include <algorithm>
 
@@ -12,6 +13,9 @@ namespace {
 constexpr duration look_at_least = 1s;   // for parked keys, questions and new kinds
 constexpr duration turn = 10ms; // of planning; then the other actors of this thread have theirs
 constexpr duration aside_for = 5min;      // unless something changes: memory may have been short
+// Keys of new objects that are performed at once, and as many of changed ones. They are many, so
+// that the outbox can send the first write of each before the later writes of any.
+constexpr std::size_t most_hurried = 256;
 
 void arm(pointer self) {
   auto& s = self->state;
@@ -23,7 +27,7 @@ void arm(pointer self) {
   if (s.with.what.tick)
     at = std::min(at, now + std::max<duration>(s.with.what.every, 1ms));
   // What waits for room goes on when a performance ends.
-  if (auto next = s.queue.next_at(); next && s.performing <= s.with.at_once && s.known.complete())
+  if (auto next = s.queue.next_at(); next && s.known.complete())
     at = std::min(at, std::max(*next, now + 1ms));
   if (s.armed && *s.armed <= at) // also one that is due: it waits in the mailbox
     return;
@@ -85,14 +89,18 @@ void ask_questions(pointer self) {
 
 /// True: the key has to wait, and will be due again.
 bool gathers_news(reconciler_state& s, const std::string& key, instant now) {
-  auto found = s.gathers.find(key);
-  if (found == s.gathers.end())
-    return false;
-  if (found->second <= now) {
-    s.gathers.erase(found);
+  auto end_in = [&](const std::map<std::string, instant>& waits) {
+    auto found = waits.find(key);
+    return found == waits.end() ? now : found->second;
+  };
+  auto until =
+    std::max(end_in(s.gathers), s.queue.haste_of(key) == haste::usual ? end_in(s.lulls) : now);
+  if (until <= now) {
+    s.gathers.erase(key);
+    s.lulls.erase(key);
     return false;
   }
-  s.queue.postpone(key, found->second);
+  s.queue.postpone(key, until);
   return true;
 }
 
@@ -147,6 +155,16 @@ void show_change(reconciler_state& s, const resource& of, const api::object_ptr&
     s.aside.end(before->meta.uid, now.get());
 }
 
+/// Of a change of one of the controller's own objects.
+haste haste_of_change(const api::object& now, const api::object* before) {
+  if (before == nullptr || before->meta.uid != now.meta.uid)
+    return haste::created;
+  return before->meta.generation != now.meta.generation
+             && api::peek_raw(*before->body, {"spec"}) != api::peek_raw(*now.body, {"spec"})
+           ? haste::changed
+           : haste::usual;
+}
+
 void learn_of_quotas(pointer self, const client::informed::news& news) {
   auto& s = self->state;
   s.told[resource_quotas] = news.upto;
@@ -186,8 +204,14 @@ void learn(pointer self, const client::informed::news& news) {
   keys concerned;
   const cache::change tell = [&](const resource& r, const api::object_ptr& now,
                                  const api::object_ptr& before) {
-    if (!news.whole)
-      return show_change(s, r, now, before, concerned);
+    if (!news.whole) {
+      show_change(s, r, now, before, concerned);
+      if (now && r == s.with.what.reads.front())
+        if (auto key = now->meta.ns.empty() ? now->meta.name : key_of(now->meta);
+            concerned.contains(key))
+          s.queue.add(key, haste_of_change(*now, before.get()));
+      return;
+    }
     keys its;
     show_change(s, r, now, before, its);
     for (const auto& key : its) // a list does not lead to who wrote it
@@ -259,7 +283,8 @@ void look(pointer self) {
       s.out.record(e, s.random);
   if (now - s.swept >= look_at_least) {
     s.swept = now;
-    std::erase_if(s.gathers, [&](const auto& one) { return one.second <= now; });
+    for (auto* waits : {&s.gathers, &s.lulls})
+      std::erase_if(*waits, [&](const auto& one) { return one.second <= now; });
     s.queue.unpark();
   }
   pump(self);
@@ -269,9 +294,15 @@ reconciler_actor::behavior_type behave(pointer self, reconciler_settings with) {
   auto& s = self->state;
   s.random = self->process().random("controllers/" + with.what.name);
   s.known = cache{with.what.reads};
-  s.queue = work_queue{
-    work_queue::limits{.lane_keys = with.at_once, .lane_bytes = 2 * actions::most_bytes}};
-  s.out.open(*self, {with.api, with.user, with.what.component, with.what.component});
+  // One place more than a namespace may take: it is always left to the others.
+  s.queue = work_queue{work_queue::limits{.lane_keys = with.at_once,
+                                          .lane_bytes = 2 * actions::most_bytes,
+                                          .usual_keys = with.at_once + 1,
+                                          .hurried_keys = std::max(most_hurried, with.at_once + 1),
+                                          .hurried_bytes = 4 * actions::most_bytes}};
+  outbox::settings writes{with.api, with.user, with.what.component, with.what.component};
+  writes.at_once = std::max(writes.at_once, 4 * with.at_once);
+  s.out.open(*self, std::move(writes));
   s.aside = aside_book{self->path()};
   s.with = std::move(with);
   s.ticked = steady(self) - s.with.what.every; // the first tick is due
@@ -299,8 +330,7 @@ void pump(pointer self) {
   auto& s = self->state;
   auto now = steady(self);
   std::set<cause_id> named; // as causes of this message: many keys have the same
-  // One place more than a namespace may take: it is always left to the others.
-  while (s.known.complete() && s.performing <= s.with.at_once && self->fence()) {
+  while (s.known.complete() && self->fence()) {
     if (steady(self) - now > turn) {
       plan_later(self);
       break;

@@ -30,8 +30,8 @@ struct reconciler_state {
   std::vector<registration::question> open_questions;
   registration::more_reads more;          // what it reads besides the registration's own
   std::map<std::string, instant> gathers; // by key: not planned before
+  std::map<std::string, instant> lulls;   // the same, unless the key is in a hurry
   quota_waits refused;
-  std::size_t performing = 0;
   // Times of the steady clock, as all that is measured here: the time of day may jump.
   instant subscribed{};
   instant ticked{};

@@ -4,48 +4,79 @@
 #include <utility>
 
 namespace troupe::control {
+namespace {
 
-work_queue::lanes::iterator work_queue::lane_of(const std::string& key) {
+constexpr std::array hastes{haste::created, haste::changed, haste::usual};
+
+std::string lane_name(const std::string& key) {
   auto first = key.find('/');
   if (first == std::string::npos)
-    return lanes_.try_emplace("").first;
+    return "";
   auto second = key.find('/', first + 1);
-  return lanes_.try_emplace(key.substr(0, second == std::string::npos ? first : second)).first;
+  return key.substr(0, second == std::string::npos ? first : second);
 }
 
-bool work_queue::has_room(lanes::iterator at) const {
+} // namespace
+
+bool work_queue::has_room(lane_at at) const {
   return at->second.busy < limits_.lane_keys && at->second.bytes < limits_.lane_bytes;
 }
 
-void work_queue::list(lanes::iterator at) {
-  auto& of = at->second;
-  if (of.ready.empty() && of.busy == 0)
-    lanes_.erase(at);
-  else if (!of.ready.empty() && has_room(at) && !std::exchange(of.listed, true))
-    turns_.push_back(at);
+bool work_queue::may_serve(haste how) const {
+  const auto& on = tracks_[static_cast<std::size_t>(how)];
+  return !on.turns.empty()
+         && (how == haste::usual
+               ? on.busy < limits_.usual_keys
+               : on.busy < limits_.hurried_keys && on.bytes < limits_.hurried_bytes);
 }
 
-void work_queue::release(const std::string& key) {
+void work_queue::list(haste how, lane_at at) {
+  auto& of = at->second;
+  if (of.ready.empty() && of.busy == 0 && !of.listed)
+    track_of(how).lanes.erase(at);
+  else if (!of.ready.empty() && has_room(at) && !std::exchange(of.listed, true))
+    track_of(how).turns.push_back(at);
+}
+
+void work_queue::note_haste(const std::string& key, haste how) {
+  if (how == haste::usual)
+    return;
+  auto& noted = hurried_[key];
+  noted = std::max(noted, how);
+}
+
+haste work_queue::release(const std::string& key) {
   auto was = busy_.extract(key);
   if (!was)
-    return;
-  auto at = lane_of(key);
-  --at->second.busy;
-  at->second.bytes -= was.mapped();
-  list(at);
+    return haste::usual;
+  const auto& [how, in, bytes] = was.mapped();
+  --track_of(how).busy;
+  track_of(how).bytes -= bytes;
+  --in->second.busy;
+  in->second.bytes -= bytes;
+  list(how, in);
+  return how;
 }
 
-void work_queue::add(const std::string& key) {
+void work_queue::add(const std::string& key, haste how) {
   if (busy_.contains(key)) {
     again_.insert(key);
-    return;
+    return note_haste(key, how);
   }
   parked_.erase(key);
-  if (!queued_.insert(key).second)
-    return;
-  auto at = lane_of(key);
-  at->second.ready.push_back(key);
-  list(at);
+  if (auto noted = hurried_.extract(key))
+    how = std::max(how, noted.mapped());
+  auto [known, fresh] = queued_.try_emplace(key);
+  auto& place = known->second;
+  if (!fresh) {
+    if (how <= place.how)
+      return;
+    place.in->second.ready.erase(place.at);
+    list(place.how, place.in);
+  }
+  auto in = track_of(how).lanes.try_emplace(lane_name(key)).first;
+  place = {how, in, in->second.ready.insert(in->second.ready.end(), key)};
+  list(how, in);
 }
 
 void work_queue::add_at(const std::string& key, instant at) {
@@ -70,27 +101,34 @@ void work_queue::wake(instant now) {
 
 std::optional<std::string> work_queue::next(instant now) {
   wake(now);
-  while (!turns_.empty()) {
-    auto at = turns_.front();
-    turns_.pop_front();
-    at->second.listed = false;
-    if (!has_room(at))
-      continue; // listed again when one of its keys is done
-    auto key = std::move(at->second.ready.front());
-    at->second.ready.pop_front();
-    ++at->second.busy;
-    list(at);
-    queued_.erase(key);
-    busy_.emplace(key, 0);
-    return key;
-  }
+  for (auto how : hastes)
+    while (may_serve(how)) {
+      auto& on = track_of(how);
+      auto at = on.turns.front();
+      on.turns.pop_front();
+      auto& of = at->second;
+      of.listed = false;
+      if (of.ready.empty() || !has_room(at)) {
+        list(how, at); // it gets a turn again when one of its keys is done
+        continue;
+      }
+      auto key = std::move(of.ready.front());
+      of.ready.pop_front();
+      ++of.busy;
+      ++on.busy;
+      list(how, at);
+      queued_.erase(key);
+      busy_.emplace(key, taken{how, at, 0});
+      return key;
+    }
   return std::nullopt;
 }
 
 void work_queue::holds(const std::string& key, std::size_t bytes) {
   if (auto at = busy_.find(key); at != busy_.end()) {
-    at->second += bytes;
-    lane_of(key)->second.bytes += bytes;
+    at->second.bytes += bytes;
+    at->second.in->second.bytes += bytes;
+    track_of(at->second.how).bytes += bytes;
   }
 }
 
@@ -110,7 +148,7 @@ void work_queue::failed(const std::string& key, instant now) {
 }
 
 void work_queue::park(const std::string& key) {
-  release(key);
+  note_haste(key, release(key));
   again_.erase(key);
   parked_.insert(key);
 }
@@ -126,13 +164,13 @@ void work_queue::unpark(const std::string& key) {
 }
 
 void work_queue::postpone(const std::string& key, instant at) {
-  release(key);
+  note_haste(key, release(key));
   again_.erase(key);
   add_at(key, at);
 }
 
 std::optional<instant> work_queue::next_at() const {
-  if (!turns_.empty())
+  if (std::ranges::any_of(hastes, [&](haste how) { return may_serve(how); }))
     return instant::min();
   if (times_.empty())
     return std::nullopt;
