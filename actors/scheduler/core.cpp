@@ -46,7 +46,7 @@ void core::put_pod(const views::pod_demand& d, instant now) {
     }
     // A mere change of status (our own, saying that it does not fit) is no reason to try again.
     if (!queue_.same(p, d.priority, d.gated) || before != picture_.pod(p).shape)
-      queue_.add(p, d.priority, d.meta.created.value_or(instant{}), d.gated, now);
+      queue_.add(p, d.priority, d.meta.created.value_or(instant{}), d.gated, now, workload_of(p));
     return;
   }
   stop_awaiting(p, now);
@@ -76,6 +76,11 @@ void core::forget(pod_id p, instant now) {
   assumed_.erase(p);
   nominated_.erase(p);
   bool held = picture_.pod(p).node != no_node;
+  if (auto last = kept_.find(picture_.pod(p).shape);
+      last != kept_.end() && picture_.shape_of(last->first).users == 1) {
+    recently_.erase(last->second.used);
+    kept_.erase(last);
+  }
   picture_.drop_pod(p);
   if (held)
     queue_.happened(some_pod_gone, now);
@@ -89,7 +94,7 @@ void core::bind_failed(std::string_view uid, instant now) {
   stop_awaiting(id, now);
   picture_.displace(id);
   // Its attempts are forgotten with its entry; a refused bind is rare and pauses like the first.
-  queue_.add(id, picture_.pod(id).priority, picture_.pod(id).created, false, now);
+  queue_.add(id, picture_.pod(id).priority, picture_.pod(id).created, false, now, workload_of(id));
   queue_.failed(id, now);
   queue_.happened(some_pod_gone, now);
 }
@@ -98,13 +103,19 @@ void core::forget_assumed(instant now) {
   for (const auto& [p, n] : std::exchange(assumed_, {})) {
     stop_awaiting(p, now);
     picture_.displace(p);
-    queue_.add(p, picture_.pod(p).priority, picture_.pod(p).created, false, now);
+    queue_.add(p, picture_.pod(p).priority, picture_.pod(p).created, false, now, workload_of(p));
   }
 }
 
 pod_ref core::ref(pod_id p) const {
   const auto& e = picture_.pod(p);
   return {e.ns, e.name, e.uid};
+}
+
+/// The pods of one controller, or those of one namespace that have none.
+std::uint64_t core::workload_of(pod_id p) const {
+  auto owner = picture_.shape_of(picture_.pod(p).shape).owner;
+  return owner != 0 ? owner : std::hash<std::string>{}(ref(p).ns);
 }
 
 core::kept_candidates& core::candidates_of(shape_id s) {

@@ -109,6 +109,7 @@ private:
   bool is_being_freed(pod_id p, node_id n) const;
   void settle(pod_id p, node_id n, decision& out);
   pod_ref ref(pod_id p) const;
+  std::uint64_t workload_of(pod_id p) const;
   void forget(pod_id p, instant now);
 
   // core_volumes.cpp

@@ -4,6 +4,7 @@
 #include "actors/controllers/node_terms.hpp"
 #include "actors/controllers/shell/set_aside.hpp"
 #include "actors/kernel/actor.hpp"
+#include "config/api/peek.hpp"
 
 #include <array>
 
@@ -182,6 +183,20 @@ void withdraw(pointer self, kind of, const api::object& o) {
     s.damaged = true; // the next core never hears of it
 }
 
+/// Whether a bound pod that was never resized has merely reported how it runs.
+bool only_reports(const api::object& now, const api::object& before) {
+  if (now.meta.uid != before.meta.uid || now.meta.generation != 1 || before.meta.generation != 1
+      || now.meta.deleted != before.meta.deleted || now.meta.labels != before.meta.labels
+      || now.meta.owners != before.meta.owners)
+    return false;
+  auto goes_on = [](const api::object& pod) {
+    auto phase = api::peek_text(*pod.body, {"status", "phase"});
+    return phase == "Pending" || phase == "Running";
+  };
+  return !api::peek_text(*before.body, {"spec", "nodeName"}).empty() && goes_on(now)
+         && goes_on(before);
+}
+
 /// Keeps what is known and hands on what differs.
 void take(pointer self, kind of, const client::informed::news& news) {
   auto& s = self->state;
@@ -216,8 +231,11 @@ void take(pointer self, kind of, const client::informed::news& news) {
              && (at->second->meta.generation != e.of->meta.generation
                  || at->second->meta.labels != e.of->meta.labels))
       note_left(s, of, *at->second);
+    const bool same = of == pods && at != known.end() && !s.aside.holds(e.of->meta.uid)
+                      && only_reports(*e.of, *at->second);
     known[key] = e.of;
-    put(*e.of);
+    if (!same)
+      put(*e.of);
   }
 }
 

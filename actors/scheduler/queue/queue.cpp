@@ -4,9 +4,38 @@
 
 namespace troupe::scheduler {
 
+void queue::activate(pod_id p, const entry& e) {
+  auto& all = levels_[e.priority];
+  auto [at, fresh] = all.lines.try_emplace(e.workload);
+  auto& own = at->second;
+  if (fresh)
+    own.round = all.round;
+  else
+    all.turns.erase({own.round, *own.pods.begin()});
+  own.pods.emplace(e.created, p);
+  all.turns.emplace(own.round, *own.pods.begin());
+  ++active_;
+}
+
+void queue::deactivate(pod_id p, const entry& e, bool served) {
+  auto& all = levels_.at(e.priority);
+  auto& own = all.lines.at(e.workload);
+  all.turns.erase({own.round, *own.pods.begin()});
+  own.pods.erase({e.created, p});
+  --active_;
+  if (served)
+    all.round = own.round++;
+  if (own.pods.empty())
+    all.lines.erase(e.workload);
+  else
+    all.turns.emplace(own.round, *own.pods.begin());
+  if (all.lines.empty())
+    levels_.erase(e.priority);
+}
+
 void queue::take_out(pod_id p, entry& e) {
   switch (e.where) {
-  case place::active: active_.erase({-e.priority, e.created, p}); break;
+  case place::active: deactivate(p, e, false); break;
   case place::pausing: pausing_.erase({e.ready, p}); break;
   case place::waiting:
     waiting_.erase({e.expires, p});
@@ -21,7 +50,7 @@ void queue::take_out(pod_id p, entry& e) {
 void queue::put(pod_id p, entry& e, place where) {
   e.where = where;
   switch (where) {
-  case place::active: active_.emplace(-e.priority, e.created, p); break;
+  case place::active: activate(p, e); break;
   case place::pausing: pausing_.emplace(e.ready, p); break;
   case place::waiting:
     waiting_.emplace(e.expires, p);
@@ -37,13 +66,13 @@ void queue::try_again(pod_id p, entry& e, instant now) {
   put(p, e, e.ready > now ? place::pausing : place::active);
 }
 
-void queue::add(pod_id p, std::int64_t priority, instant created, bool gated, instant now) {
-  auto [at, fresh] = entries_.try_emplace(p);
-  auto& e = at->second;
-  if (!fresh)
-    take_out(p, e);
+void queue::add(pod_id p, std::int64_t priority, instant created, bool gated, instant now,
+                std::uint64_t workload) {
+  auto& e = entries_.try_emplace(p, entry{.where = place::taken}).first->second;
+  take_out(p, e);
   e.priority = priority;
   e.created = created;
+  e.workload = workload;
   if (gated)
     put(p, e, place::gated);
   else
@@ -80,11 +109,12 @@ void queue::wake(instant now) {
 
 std::optional<pod_id> queue::pop(instant now) {
   wake(now);
-  if (active_.empty())
+  if (levels_.empty())
     return std::nullopt;
-  auto p = std::get<2>(*active_.begin());
+  auto p = levels_.rbegin()->second.turns.begin()->second.second;
   auto& e = entries_.at(p);
-  take_out(p, e);
+  deactivate(p, e, true);
+  e.where = place::taken;
   ++e.attempts;
   return p;
 }
@@ -128,7 +158,7 @@ void queue::happened(std::uint8_t what, instant now) {
 }
 
 std::optional<instant> queue::next() const {
-  if (!active_.empty())
+  if (!levels_.empty())
     return instant::min();
   std::optional<instant> out;
   if (!pausing_.empty())

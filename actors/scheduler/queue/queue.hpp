@@ -1,4 +1,6 @@
-// Pods that wait for a node: by priority and age, with a pause after each failure.
+// Pods that wait for a node: by priority, with a pause after each failure. Within one priority,
+// workloads take turns, and one that had no pod waiting need not wait for the next round. The pods
+// of one workload go by age.
 #pragma once
 
 #include "actors/scheduler/picture/intern.hpp"
@@ -8,7 +10,6 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <tuple>
 #include <vector>
 
 namespace troupe::scheduler {
@@ -24,8 +25,10 @@ public:
   explicit queue(limits l) : limits_(l) {}
 
   /// A pod that is new, or changed in a way that may make it schedulable: tried at once unless it
-  /// is in its pause. A gated one waits until it is added again without its gates.
-  void add(pod_id p, std::int64_t priority, instant created, bool gated, instant now);
+  /// is in its pause. A gated one waits until it is added again without its gates. `workload`:
+  /// any number that its pods share.
+  void add(pod_id p, std::int64_t priority, instant created, bool gated, instant now,
+           std::uint64_t workload = 0);
   void remove(pod_id p);
   bool has(pod_id p) const { return entries_.contains(p); }
   /// Whether it is here, and `add` with these would only repeat what is known.
@@ -44,7 +47,7 @@ public:
 
   /// When a pod that waits may be popped; nullopt: none will without something happening.
   std::optional<instant> next() const;
-  std::size_t active() const { return active_.size(); }
+  std::size_t active() const { return active_; }
   std::size_t pausing() const { return pausing_.size(); }
   std::size_t refused() const { return waiting_.size(); }
   std::size_t gated() const { return gated_; }
@@ -54,15 +57,29 @@ private:
   struct entry {
     std::int64_t priority = 0;
     instant created{};
+    std::uint64_t workload = 0;
     place where = place::active;
     std::uint32_t attempts = 0;
     instant ready{};   // end of its pause
     instant expires{}; // of waiting
     std::uint8_t helps = 0;
   };
-  using urgency = std::tuple<std::int64_t, instant, pod_id>; // priority negated
   using timed = std::pair<instant, pod_id>;
+  /// The active pods of one workload.
+  struct line {
+    std::set<timed> pods;    // by age
+    std::uint64_t round = 0; // of its next turn
+  };
+  /// The active pods of one priority.
+  struct level {
+    std::map<std::uint64_t, line> lines;             // by workload; none is empty
+    std::set<std::pair<std::uint64_t, timed>> turns; // of each line, its round and its oldest pod
+    std::uint64_t round = 0;                         // of the last turn
+  };
 
+  void activate(pod_id p, const entry& e);
+  /// `served`: it had its workload's turn.
+  void deactivate(pod_id p, const entry& e, bool served);
   void take_out(pod_id p, entry& e);
   void put(pod_id p, entry& e, place where);
   void try_again(pod_id p, entry& e, instant now);
@@ -71,7 +88,8 @@ private:
 
   limits limits_;
   std::map<pod_id, entry> entries_;
-  std::set<urgency> active_;
+  std::map<std::int64_t, level> levels_; // by priority; none is empty
+  std::size_t active_ = 0;
   std::set<timed> pausing_;
   std::set<timed> waiting_;
   std::map<std::uint8_t, std::set<pod_id>> helped_by_; // the waiting pods, by what may help them

@@ -19,6 +19,21 @@ TEST_CASE("queue: the more important first, then the older") {
   CHECK_FALSE(q.pop(t0));
 }
 
+TEST_CASE("queue: workloads take turns within a priority, and a new one need not wait for a round") {
+  queue q;
+  for (pod_id p = 0; p < 30; ++p)
+    q.add(p, 0, t0 + p * 1s, false, t0, p / 10);
+  for (pod_id p : {0U, 10U, 20U, 1U})
+    CHECK(q.pop(t0) == p);
+  q.add(40, 0, t0 + 1min, false, t0, 4);
+  q.add(50, 1, t0 + 1min, false, t0, 5);
+  q.add(51, 1, t0 + 2min, false, t0, 5);
+  q.remove(11);
+  for (pod_id p : {50U, 51U, 12U, 21U, 40U, 2U, 13U})
+    CHECK(q.pop(t0) == p);
+  CHECK(q.active() == 21);
+}
+
 TEST_CASE("queue: pauses double from one second to ten") {
   queue q;
   q.add(1, 0, t0, false, t0);
@@ -111,7 +126,7 @@ TEST_CASE("queue: property: no pod is lost, none is popped twice") {
     auto now = t0;
     std::set<pod_id> out;
     for (pod_id p = 0; p < 50; ++p)
-      q.add(p, static_cast<std::int64_t>(random.below(3)), t0, false, now);
+      q.add(p, static_cast<std::int64_t>(random.below(3)), t0, false, now, random.below(4));
     for (int step = 0; step < 2000 && out.size() < 50; ++step) {
       now += std::chrono::milliseconds{random.below(500)};
       if (random.chance(1, 3))
