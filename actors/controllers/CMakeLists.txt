@@ -42,7 +42,7 @@ troupe_module(actors_controllers_shell
           volumes/register_binder.cpp volumes/register_pods.cpp
           node_health/register.cpp node_health/watcher.cpp taint_eviction/register.cpp
           disruption/keepers.cpp disruption/register.cpp autoscaler/register.cpp
-          custom_kinds/register.cpp custom_kinds/remover.cpp migration/register.cpp collector/keeper.cpp name_space/register.cpp name_space/emptier.cpp
+          custom_kinds/register.cpp custom_kinds/remover.cpp migration/register.cpp collector/keeper.cpp name_space/register.cpp name_space/census.cpp name_space/emptier.cpp
           aggregated/register.cpp aggregated/follower.cpp
           quota/register.cpp quota/recounter.cpp account_tokens/register.cpp event_ttl/register.cpp event_ttl/ender.cpp
           service_addresses/register.cpp affinity_eviction/register.cpp controllers.cpp

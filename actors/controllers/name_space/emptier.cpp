@@ -2,16 +2,13 @@
 
 #include "actors/controllers/aggregated/follower.hpp"
 #include "actors/controllers/aggregated/mirror.hpp"
-#include "actors/controllers/custom_kinds/definition.hpp"
+#include "actors/controllers/name_space/agenda.hpp"
+#include "actors/controllers/name_space/census.hpp"
 #include "actors/controllers/name_space/plan.hpp"
 #include "actors/controllers/shell/doomed.hpp"
 #include "actors/controllers/shell/guard.hpp"
 #include "actors/controllers/shell/requests.hpp"
 #include "actors/kernel/actor.hpp"
-#include "config/api/peek.hpp"
-#include "config/schema/schema.hpp"
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <deque>
@@ -20,18 +17,29 @@ namespace troupe::name_space {
 namespace {
 
 constexpr duration pause = 1s;
-constexpr std::size_t lists_at_once = 8;
+constexpr duration census_lasts = 1min;  // a kind that was not served may be so again
+constexpr std::size_t lists_at_once = 4; // of one round
 
-/// One namespace in one round: list everything, plan, perform.
+/// What is kept of a namespace from round to round.
+struct progress {
+  std::string uid;
+  census_ptr counted{};            // null: not yet
+  std::vector<std::size_t> left{}; // its kinds that may still have objects here
+  instant count_again{};
+  bool counting = false;
+  bool begun = false;
+  std::vector<std::string> failed{}; // deletions of the round before
+};
+
+/// One namespace in one round: list, plan, perform.
 struct round {
   std::string name;
-  std::deque<std::string> to_learn; // definitions of custom kinds
-  std::deque<control::resource> to_list;
+  std::shared_ptr<progress> of;
+  census_ptr counted;
+  std::deque<std::size_t> to_list;
   std::size_t under_way = 0;
-  std::vector<content> contents;
-  std::vector<std::string> failures;
-  std::vector<std::string> undiscovered;
-  std::map<control::resource, aggregated::kind> elsewhere; // those of aggregated APIs
+  observed seen;
+  std::int64_t pods = 0;
   std::deque<control::action> to_do;
   bool over = false; // also when it threw: answers that come later are dropped
 };
@@ -41,63 +49,55 @@ struct emptier_state {
   emptier_state() = default;
   emptier_settings with;
   control::doomed_objects doomed{[](const api::object&) { return true; }};
-  std::map<std::string, std::vector<std::string>> failed; // deletions of the round before
-  struct custom_kind {
-    std::string version; // resourceVersion of the definition
-    std::optional<control::resource> objects;
-  };
-  std::map<std::string, custom_kind> custom; // by definition; each is read once
+  std::map<std::string, std::shared_ptr<progress>> spaces;
+  std::set<std::string> uncounted; // new ones, for the next census
+  bool counting = false;
+  bool counting_again = false;
+  std::shared_ptr<std::map<std::string, custom_kind>> custom =
+    std::make_shared<std::map<std::string, custom_kind>>();
+  agenda due;
+  bool starting = false;
   control::guard guard;
 };
 using pointer = kernel::self_ptr<emptier_actor, emptier_state>;
 
-api::request signed_by(pointer self, api::request r) {
-  r.from = self->state.with.user;
-  r.fence = self->fence();
-  return r;
-}
+void start_rounds(pointer self);
 
-void finish(pointer self, const round_ptr& r) {
+/// `thrown`: its namespace is set aside.
+void finish(pointer self, const round_ptr& r, const std::optional<std::string>& thrown = {}) {
+  auto& s = self->state;
   r->over = true;
-  self->state.doomed.end(r->name);
-  if (auto of = self->state.doomed.find(r->name))
-    self->state.guard.resume(*of);
+  s.due.done(r->name, r->pods, !std::exchange(r->of->begun, true), client::steady(self));
+  if (auto of = s.doomed.find(r->name))
+    thrown ? s.guard.set_aside(control::of::namespaces, *of, *thrown) : s.guard.resume(*of);
+  start_rounds(self);
 }
 
-/// A step of a round. If it throws, the round ends and its namespace is set aside.
-template <class Step> auto in_round(pointer self, const round_ptr& r, Step step) {
-  return [self, r, step = std::move(step)](const auto&... with) {
-    auto why = r->over ? std::nullopt : control::thrown_by([&] { step(with...); });
-    if (!why)
-      return;
-    r->over = true;
-    self->state.doomed.end(r->name);
-    if (auto of = self->state.doomed.find(r->name))
-      self->state.guard.set_aside(control::of::namespaces, *of, *why);
-  };
+void run_step(pointer self, const round_ptr& r, const std::function<void()>& step) {
+  if (auto why = r->over ? std::nullopt : control::thrown_by(step); why && !r->over)
+    finish(self, r, why);
 }
 
-using answer_step = std::function<void(const result<client::called>&)>;
-
-void call(pointer self, const round_ptr& r, api::request what, answer_step then) {
-  self
-    ->ask(self->state.with.api, client::call{signed_by(self, std::move(what))},
-          client::call_deadline)
-    .then(in_round(self, r, std::move(then)));
+void call(pointer self, const round_ptr& r, api::request what, aggregated::hearer then) {
+  if (!self->fence())
+    return; // the actor is about to end
+  aggregated::asker_of(self)(std::move(what),
+                             [self, r, then = std::move(then)](const result<shared_bytes>& answer) {
+                               run_step(self, r, [&] { then(answer); });
+                             });
 }
 
 void perform(pointer self, const round_ptr& r) {
   while (!r->to_do.empty()) {
-    auto a = std::move(r->to_do.front());
+    auto request = control::request_of(r->to_do.front());
     r->to_do.pop_front();
-    auto request = control::request_of(a);
     if (!request)
       continue;
     auto what = request->resource;
-    call(self, r, std::move(*request), [self, r, what](const result<client::called>& answer) {
-      auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
-      if (failed && failed->reason != reason::not_found && failed->reason != reason::conflict)
-        self->state.failed[r->name].push_back(what + ": " + failed->message);
+    call(self, r, std::move(*request), [self, r, what](const result<shared_bytes>& done) {
+      if (!done && done.error().reason != reason::not_found
+          && done.error().reason != reason::conflict)
+        r->of->failed.push_back(what + ": " + done.error().message);
       perform(self, r);
     });
     return;
@@ -106,191 +106,160 @@ void perform(pointer self, const round_ptr& r) {
 }
 
 void decide(pointer self, const round_ptr& r) {
-  auto& s = self->state;
-  auto of = s.doomed.find(r->name);
-  auto ns = of ? views::name_space::from(*of) : result<views::name_space>{failure{}};
-  if (!of)
+  auto of = self->state.doomed.find(r->name);
+  if (!of || of->meta.uid != r->of->uid)
     return finish(self, r);
+  auto ns = views::name_space::from(*of);
   if (!ns)
     throw std::runtime_error{ns.error().message};
-  auto said = std::exchange(s.failed[r->name], {});
-  r->failures.insert(r->failures.end(), said.begin(), said.end());
-  auto orders = plan({.now = self->now(),
-                      .ns = std::move(*ns),
-                      .contents = std::move(r->contents),
-                      .failures = std::move(r->failures),
-                      .undiscovered = std::move(r->undiscovered)});
+  auto& o = r->seen;
+  for (auto& said : std::exchange(r->of->failed, {}))
+    o.failures.push_back(std::move(said));
+  // Answers come in any order, and conditions that differ are written again.
+  std::ranges::sort(o.contents, {}, &content::of);
+  std::ranges::sort(o.failures);
+  o.now = self->now();
+  o.ns = std::move(*ns);
+  auto orders = plan(o);
   r->to_do.assign(orders.begin(), orders.end());
   perform(self, r);
 }
 
-/// Adds what one list shows; false: it is not a list.
-bool count(const control::resource& of, const api::response& listed, round& r) {
-  auto list = aggregated::read_page(*listed.body);
-  if (!list)
-    return false;
-  auto singly = r.elsewhere.contains(of) && !r.elsewhere.at(of).all_at_once;
-  content c{.of = of};
-  for (const auto& o : list->objects) {
+void note_list(round& r, std::size_t which, const result<shared_bytes>& listed) {
+  const auto& kind = r.counted->kinds[which];
+  if (!listed && kind.elsewhere
+      && (listed.error().reason == reason::not_found
+          || listed.error().reason == reason::method_not_allowed))
+    return;
+  auto page = listed ? aggregated::read_page(**listed) : result<aggregated::page>{listed.error()};
+  if (!page) {
+    r.seen.failures.push_back("listing " + kind.of.plural + ": " + page.error().message);
+    r.of->count_again = {}; // the kind may be gone
+    return;
+  }
+  content c{.of = kind.of};
+  for (const auto& o : page->objects) {
     ++c.objects;
     c.untouched += o->meta.deleted ? 0 : 1;
     for (const auto& f : o->meta.finalizers)
       ++c.finalizers[f];
-    if (singly && !o->meta.deleted)
+    if (kind.one_by_one && !o->meta.deleted)
       c.one_by_one.push_back(o->meta.name);
   }
+  if (kind.of == control::of::pods)
+    r.pods = c.objects;
   if (c.objects > 0)
-    r.contents.push_back(std::move(c));
-  return true;
+    r.seen.contents.push_back(std::move(c));
+  else if (!kind.elsewhere && r.of->counted == r.counted)
+    std::erase(r.of->left, which);
 }
 
+/// Pods are listed first and alone: while there are any, nothing else is deleted.
 void list_on(pointer self, const round_ptr& r) {
-  while (r->under_way < lists_at_once && !r->to_list.empty()) {
-    auto of = r->to_list.front();
+  while (r->pods == 0 && r->under_way < lists_at_once && !r->to_list.empty()) {
+    auto which = r->to_list.front();
     r->to_list.pop_front();
     ++r->under_way;
-    api::request what;
-    what.verb = api::verb::list;
-    what.group = of.group;
-    what.version = of.version;
-    what.resource = of.plural;
-    what.ns = r->name;
-    what.answer.transform = api::wanted::transform::partial_metadata_list;
-    call(self, r, std::move(what), [self, r, of](const result<client::called>& answer) {
+    const auto& of = r->counted->kinds[which].of;
+    call(self, r, list_of(of, r->name), [self, r, which](const result<shared_bytes>& listed) {
       --r->under_way;
-      auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
-      auto unserved =
-        failed && r->elsewhere.contains(of)
-        && (failed->reason == reason::not_found || failed->reason == reason::method_not_allowed);
-      if (failed ? !unserved : !count(of, answer->answer, *r))
-        r->failures.push_back("listing " + of.plural + ": "
-                              + (failed ? failed->message : std::string{"not a list"}));
-      if (r->to_list.empty() && r->under_way == 0)
-        decide(self, r);
-      else
-        list_on(self, r);
+      note_list(*r, which, listed);
+      list_on(self, r);
     });
-  }
-}
-
-std::deque<control::resource> namespaced(const schema::catalog& catalog) {
-  constexpr auto needed = schema::verb_list | schema::verb_delete;
-  std::deque<control::resource> out;
-  for (const auto* r : catalog.resources()) {
-    bool seen = std::any_of(out.begin(), out.end(), [&](const auto& o) {
-      return o.group == r->group && o.plural == r->plural;
-    });
-    if (r->namespaced && !seen && (r->verbs & needed) == needed)
-      out.push_back({std::string{r->group}, std::string{r->version}, std::string{r->plural}});
-  }
-  return out;
-}
-
-/// Reads the definitions that are not known as they are now, one by one: they are large.
-void learn_on(pointer self, const round_ptr& r) {
-  while (r->under_way < lists_at_once && !r->to_learn.empty()) {
-    auto name = r->to_learn.front();
-    r->to_learn.pop_front();
-    ++r->under_way;
-    api::request what;
-    what.group = custom_kinds::definitions.group;
-    what.version = custom_kinds::definitions.version;
-    what.resource = custom_kinds::definitions.plural;
-    what.name = name;
-    call(self, r, std::move(what), [self, r, name](const result<client::called>& answer) {
-      --r->under_way;
-      auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
-      if (!failed) {
-        api::object o;
-        o.body = answer->answer.body;
-        auto d = custom_kinds::definition::from(o);
-        auto& known = self->state.custom[name];
-        known = {.version = api::peek_text(*o.body, {"metadata", "resourceVersion"}),
-                 .objects = d && d->namespaced ? d->objects : std::nullopt};
-        if (known.objects)
-          r->to_list.push_back(*known.objects);
-      } else if (failed->reason != reason::not_found) {
-        r->failures.push_back("reading the definition " + name + ": " + failed->message);
-      }
-      learn_on(self, r);
-    });
+    if (of == control::of::pods)
+      return;
   }
   if (r->under_way == 0)
-    list_on(self, r);
+    decide(self, r);
 }
 
-/// False: it is no list of definitions.
-bool sort_out(pointer self, const api::response& listed, round& r) {
-  using nlohmann::json;
-  auto list = json::parse(listed.body ? *listed.body : "", nullptr, false);
-  if (!list.is_object() || !list.contains("items"))
-    return false;
-  auto before = std::exchange(self->state.custom, {});
-  for (const auto& item : list["items"]) {
-    const auto& meta = item.at("metadata");
-    auto name = meta.at("name").get<std::string>();
-    auto known = before.find(name);
-    if (known == before.end() || known->second.version != meta.value("resourceVersion", "")) {
-      r.to_learn.push_back(std::move(name));
-      continue;
-    }
-    if (known->second.objects)
-      r.to_list.push_back(*known->second.objects);
-    self->state.custom.insert(std::move(*known));
-  }
-  return true;
-}
-
-/// Custom kinds are asked for in each round, linearizable: none that may have objects here is
-/// missed.
-void list_kinds(pointer self, const round_ptr& r) {
-  api::request what;
-  what.verb = api::verb::list;
-  what.group = custom_kinds::definitions.group;
-  what.version = custom_kinds::definitions.version;
-  what.resource = custom_kinds::definitions.plural;
-  what.answer.transform = api::wanted::transform::partial_metadata_list;
-  call(self, r, std::move(what), [self, r](const result<client::called>& answer) {
-    auto failed = answer ? control::failure_of(answer->answer) : std::optional{answer.error()};
-    if (failed || !sort_out(self, answer->answer, *r))
-      r->failures.push_back("listing the definitions of custom kinds: "
-                            + (failed ? failed->message : std::string{"not a list"}));
-    learn_on(self, r);
-  });
-}
-
-void list_aggregated_kinds(pointer self, const round_ptr& r) {
-  auto then = [self, r](const result<aggregated::findings>& found) {
-    if (!found) {
-      r->failures.push_back("listing apiservices: " + found.error().message);
-      return list_kinds(self, r);
-    }
-    for (const auto& [name, why] : found->silent)
-      r->undiscovered.push_back(std::string{name}.append(": ").append(why));
-    for (const auto& k : found->kinds)
-      if (k.namespaced) {
-        r->to_list.push_back(k.of);
-        r->elsewhere.emplace(k.of, k);
-      }
-    list_kinds(self, r);
-  };
-  auto ask = [self, r](api::request what, aggregated::hearer hear) {
-    aggregated::asker_of(self)(std::move(what), in_round(self, r, std::move(hear)));
-  };
-  aggregated::survey(ask, then);
-}
-
-void start(pointer self, const std::string& name) {
+void start_round(pointer self, const std::string& name) {
   auto& s = self->state;
-  auto of = s.doomed.find(name);
-  if (!of || !self->fence() || s.guard.rests(*of) || !s.doomed.begin(name))
-    return;
+  auto at = s.spaces.find(name);
+  if (at == s.spaces.end() || !at->second->counted) // gone, or another of that name
+    return s.due.done(name, 0, false, client::steady(self));
   auto r = std::make_shared<round>();
   r->name = name;
-  in_round(self, r, [&] {
-    r->to_list = namespaced(*s.with.catalog());
-    list_aggregated_kinds(self, r);
-  })();
+  r->of = at->second;
+  r->counted = r->of->counted;
+  r->seen.failures = r->counted->failures;
+  r->seen.undiscovered = r->counted->undiscovered;
+  for (auto which : r->of->left)
+    if (r->counted->kinds[which].of == control::of::pods)
+      r->to_list.push_front(which);
+    else
+      r->to_list.push_back(which);
+  run_step(self, r, [&] { list_on(self, r); });
+}
+
+void start_rounds(pointer self) {
+  auto& s = self->state;
+  if (!self->fence() || std::exchange(s.starting, true)) // a round may end at once
+    return;
+  while (auto name = s.due.next(client::steady(self)))
+    start_round(self, *name);
+  s.starting = false;
+}
+
+/// Takes a census for these. `running` is true meanwhile.
+void count(pointer self, const std::set<std::string>& names, bool emptier_state::*running) {
+  auto& s = self->state;
+  std::map<std::string, std::shared_ptr<progress>> all;
+  for (const auto& name : names)
+    all.emplace(name, s.spaces.at(name)).first->second->counting = true;
+  s.*running = true;
+  auto then = [self, running, all = std::move(all)](const census_ptr& found) {
+    auto& h = self->state;
+    h.*running = false;
+    const bool whole = found->failures.empty() && found->undiscovered.empty();
+    for (const auto& [name, of] : all) {
+      if (!std::exchange(of->counted, found))
+        h.due.add(name, false);
+      of->left = found->kinds_in(name);
+      of->count_again = whole ? client::steady(self) + census_lasts : instant{};
+      of->counting = false;
+    }
+    start_rounds(self);
+    if (!h.counting && !h.uncounted.empty() && self->fence())
+      count(self, std::exchange(h.uncounted, {}), &emptier_state::counting);
+  };
+  take_census({aggregated::asker_of(self), s.with.catalog, s.custom, names}, std::move(then));
+}
+
+void learn(pointer self, const client::informed::news& news) {
+  auto& s = self->state;
+  auto told = s.doomed.learn(news);
+  if (news.whole)
+    for (const auto& [name, of] : s.spaces)
+      told.gone.push_back(name);
+  for (const auto& name : told.gone)
+    if (!s.doomed.find(name)) {
+      s.spaces.erase(name);
+      s.uncounted.erase(name);
+    }
+  for (const auto& name : told.changed)
+    if (auto now = s.doomed.find(name))
+      if (auto& of = s.spaces[name]; !of || of->uid != now->meta.uid) {
+        of = std::make_shared<progress>(progress{.uid = now->meta.uid});
+        s.uncounted.insert(name);
+      }
+  if (!s.counting && !s.uncounted.empty() && self->fence())
+    count(self, std::exchange(s.uncounted, {}), &emptier_state::counting);
+}
+
+void look_at_all(pointer self) {
+  auto& s = self->state;
+  std::set<std::string> stale;
+  for (const auto& [name, of] : s.spaces) {
+    if (!of->counted || s.guard.rests(*s.doomed.find(name)))
+      continue;
+    s.due.add(name, of->begun);
+    if (!of->counting && of->count_again <= client::steady(self))
+      stale.insert(name);
+  }
+  if (!stale.empty() && !s.counting_again && self->fence())
+    count(self, stale, &emptier_state::counting_again);
+  start_rounds(self);
 }
 
 emptier_actor::behavior_type behave(pointer self, emptier_settings with) {
@@ -299,21 +268,14 @@ emptier_actor::behavior_type behave(pointer self, emptier_settings with) {
   self->state.doomed.keep_subscribed(self, self->state.with.namespaces);
   self->after(pause, go_on{});
   return {
-    [self](const client::informed& m) {
-      auto told = self->state.doomed.learn(*m.what);
-      for (const auto& name : told.gone)
-        self->state.failed.erase(name);
-      for (const auto& name : told.fresh)
-        start(self, name);
-    },
+    [self](const client::informed& m) { learn(self, *m.what); },
     [self](const go_on&) {
       self->after(pause, go_on{});
       self->state.doomed.keep_subscribed(self, self->state.with.namespaces);
       self->state.guard.keep_only(
         [self](const auto& o) { return self->state.doomed.find(o.name); });
       self->state.guard.report();
-      for (const auto& name : self->state.doomed.names())
-        start(self, name);
+      look_at_all(self);
     },
   };
 }

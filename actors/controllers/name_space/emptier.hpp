@@ -1,5 +1,5 @@
-// The actor that empties namespaces which are being deleted. It lists what is left of every
-// namespaced resource anew in each round, so kinds without an informer are found as well.
+// The actor that empties namespaces which are being deleted. A census says which kinds have objects
+// there, also those without an informer; each round lists what is left of these.
 #pragma once
 
 #include "actors/client/informer.hpp"
