@@ -64,12 +64,24 @@ registration deployment_controller(const dependencies&) {
   out.name = "deployment";
   out.component = "deployment-controller";
   out.reads = {of::deployments, of::replica_sets, of::pods};
-  out.concerns = [](const cache& c, const resource& of, const api::object_ptr& now,
-                    const api::object_ptr& before, keys& due) {
+  auto recreating = std::make_shared<keys>(); // Deployments with that strategy
+  out.concerns = [recreating](const cache& c, const resource& of, const api::object_ptr& now,
+                              const api::object_ptr& before, keys& due) {
     if (of == of::pods) {
-      if (before)
-        deployment_of_pod(c, now, *before, due);
+      keys owners;
+      if (before && !recreating->empty())
+        deployment_of_pod(c, now, *before, owners);
+      for (const auto& key : owners)
+        if (recreating->contains(key))
+          due.insert(key);
       return;
+    }
+    if (of == of::deployments) {
+      auto key = key_of((now ? now : before)->meta);
+      if (now && api::peek_text(*now->body, {"spec", "strategy", "type"}) == "Recreate")
+        recreating->insert(std::move(key));
+      else
+        recreating->erase(key);
     }
     for (const auto& o : {now, before})
       if (o && of == of::deployments)

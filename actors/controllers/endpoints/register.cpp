@@ -1,6 +1,9 @@
 #include "actors/controllers/endpoints/ledger.hpp"
 #include "actors/controllers/registrations.hpp"
 #include "actors/controllers/shell/ledgers.hpp"
+#include "config/api/peek.hpp"
+
+#include <unordered_map>
 
 namespace troupe::control {
 namespace {
@@ -11,6 +14,10 @@ constexpr const char* zone_label = "topology.kubernetes.io/zone";
 std::string zone_of(const api::object_ptr& node) {
   auto at = node ? node->meta.labels.find(zone_label) : api::string_map::const_iterator{};
   return !node || at == node->meta.labels.end() ? std::string{} : at->second;
+}
+
+bool has_address(const api::object_ptr& pod) {
+  return pod && api::peek_raw(*pod->body, {"status", "podIP"}).has_value();
 }
 
 bool is_managed_by(const api::object& slice, const char* manager) {
@@ -33,10 +40,15 @@ public:
   void concerns(const cache& c, const resource& of, const api::object_ptr& now,
                 const api::object_ptr& before, keys& due) {
     if (of == of::nodes) {
-      if (zone_of(now) != zone_of(before))
-        touch(c, (now ? now : before)->meta.name, due);
-      return;
+      const auto& node = (now ? now : before)->meta.name;
+      auto zone = zone_of(now);
+      if (zone == zone_of(before))
+        return;
+      zone.empty() ? (void)zones_.erase(node) : (void)zones_.insert_or_assign(node, zone);
+      return touch(c, node, due);
     }
+    if (of == of::pods && !has_address(now) && !has_address(before))
+      return;
     for (const auto& o : {now, before}) {
       if (!o)
         continue;
@@ -123,7 +135,7 @@ private:
   }
 
   /// Adds what is known of the nodes of its pods. Suspicion is as the last tick saw it.
-  void add_nodes(const cache& c, endpoints::observed& o) {
+  void add_nodes(endpoints::observed& o) {
     if (!note_)
       note_ = suspects_->get();
     o.suspended = note_->suspended;
@@ -131,8 +143,8 @@ private:
     for (const auto& p : o.pods) {
       if (!done.insert(p.node).second)
         continue;
-      if (auto zone = zone_of(c.get(of::nodes, {}, p.node)); !zone.empty())
-        o.zones.emplace(p.node, std::move(zone));
+      if (auto zone = zones_.find(p.node); zone != zones_.end())
+        o.zones.emplace(p.node, zone->second);
       if (note_->nodes.contains(p.node))
         o.suspects.insert(p.node);
       if (note_->seen.contains(p.node))
@@ -140,15 +152,15 @@ private:
     }
   }
 
-  actions decide(endpoints::slice_ledger& ledger, const cache& c, endpoints::observed& o) {
+  actions decide(endpoints::slice_ledger& ledger, const cache&, endpoints::observed& o) {
     ledger.show(o);
-    add_nodes(c, o);
+    add_nodes(o);
     auto out = endpoints::plan_slices(o);
     ledger.planned(o, out);
     return out;
   }
   actions decide(endpoints::legacy_ledger& ledger, const cache& c, endpoints::observed& o) {
-    if (!ledger.show(o, [&](endpoints::observed& with) { add_nodes(c, with); }))
+    if (!ledger.show(o, [&](endpoints::observed& with) { add_nodes(with); }))
       return {};
     const auto& meta = o.service.meta;
     o.legacy = c.view<views::endpoints>(of::endpoints, c.get(of::endpoints, meta.ns, meta.name));
@@ -159,6 +171,7 @@ private:
 
   suspects_ptr suspects_;
   std::optional<suspects_note> note_;
+  std::unordered_map<std::string, std::string> zones_; // of the nodes that have one
   ledgers<Ledger> all_;
 };
 
@@ -211,12 +224,16 @@ registration endpoint_slice_mirroring_controller(const dependencies&) {
   };
   out.plan = [](const cache& c, const std::string& key, const moment& m) -> actions {
     auto [ns, name] = parts_of(key);
-    endpoints::observed_by_hand o{
-      .seed = m.seed,
-      .service = c.view<views::service>(of::services, c.get(of::services, ns, name)),
-      .endpoints = c.view<views::endpoints>(of::endpoints, c.get(of::endpoints, ns, name))};
+    auto service = c.shared_view<views::service>(of::services, c.get(of::services, ns, name));
+    auto source = c.get(of::endpoints, ns, name);
+    auto copies = c.owned(of::endpoint_slices, ns, source ? source->meta.uid : "");
+    if (copies.empty() && (!service || !service->selector.empty()))
+      return {}; // nothing to mirror, and nothing to remove
+    endpoints::observed_by_hand o{.seed = m.seed,
+                                  .service = service ? std::optional{*service} : std::nullopt,
+                                  .endpoints = c.view<views::endpoints>(of::endpoints, source)};
     if (o.endpoints)
-      for (const auto& s : c.owned(of::endpoint_slices, ns, o.endpoints->meta.uid))
+      for (const auto& s : copies)
         if (is_managed_by(*s, endpoints::mirror))
           if (auto slice = c.view<views::endpoint_slice>(of::endpoint_slices, s))
             o.slices.push_back(std::move(*slice));

@@ -6,6 +6,7 @@
 #include "config/settings/master.hpp"
 
 #include <algorithm>
+#include <unordered_set>
 
 namespace troupe::control {
 namespace {
@@ -57,12 +58,14 @@ public:
       auto seen = c.shared_view<views::node>(of, now);
       mark(off_, node, seen && is_off(*seen));
       mark(absent_, node, !now);
+      now ? (void)nodes_.insert(node) : (void)nodes_.erase(node);
     } else if (of == of::pods) {
-      auto phase = now ? api::peek_text(*now->body, {"status", "phase"}) : "";
+      auto phase = now && !meta.deleted ? api::peek_text(*now->body, {"status", "phase"}) : "";
       auto on = now ? api::peek_text(*now->body, {"spec", "nodeName"}) : "";
-      mark(ended_, key_of(meta), !meta.deleted && (phase == "Succeeded" || phase == "Failed"));
-      mark(never_bound_, key_of(meta), now && meta.deleted && on.empty());
-      if (!on.empty() && !c.get(of::nodes, "", on))
+      const auto key = key_of(meta);
+      mark(ended_, key, phase == "Succeeded" || phase == "Failed");
+      mark(never_bound_, key, now && meta.deleted && on.empty());
+      if (!on.empty() && !nodes_.contains(on))
         absent_.insert(on);
       node = meta.deleted ? on : "";
     }
@@ -103,6 +106,7 @@ private:
   std::int64_t threshold_;
   std::set<std::string> ended_;       // keys of pods
   std::set<std::string> never_bound_; // keys of pods that are being deleted
+  std::unordered_set<std::string> nodes_;
   std::set<std::string> off_;
   std::set<std::string> absent_; // nodes that do not exist, and that pods may name
   pod_gc::absence missing_;

@@ -25,6 +25,29 @@ std::map<std::string, std::int64_t> related_on_nodes(const cache& c, const resou
   return out;
 }
 
+/// Sets whose namespace is being deleted. Their pods go and cannot be replaced, which is not worth
+/// a request or a status for each.
+class ending_sets {
+public:
+  /// How long the set is left alone; zero: it is planned. Null `set`: it is gone.
+  duration rest(const std::string& key, const api::object_ptr& set, const moment& m) {
+    constexpr duration between_tries = 30s; // a namespace can be removed by force, and made again
+    if (set && m.trouble && m.trouble->reason == reason::forbidden
+        && m.trouble->message.ends_with(" because it is being terminated"))
+      all_[key] = {set->meta.uid, m.steady + between_tries};
+    auto at = all_.find(key);
+    if (at == all_.end())
+      return {};
+    if (set && at->second.first == set->meta.uid && at->second.second > m.steady)
+      return at->second.second - m.steady;
+    all_.erase(at);
+    return {};
+  }
+
+private:
+  std::map<std::string, std::pair<std::string, instant>> all_; // by key: uid, until when
+};
+
 registration controller(const resource& sets, replica_set::flavour as, std::string name,
                         std::string kind) {
   registration out;
@@ -46,10 +69,16 @@ registration controller(const resource& sets, replica_set::flavour as, std::stri
         sums->note(*due.insert(key_of(o->meta.ns, owner->name)).first, of, o->meta.name);
     }
   };
+  auto ending = std::make_shared<ending_sets>();
   out.plan = [=](const cache& c, const std::string& key, const moment& m) -> actions {
     auto place = parts_of(key);
     const auto& ns = place.first;
-    auto set = c.view<views::replica_set>(sets, c.get(sets, ns, place.second));
+    auto object = c.get(sets, ns, place.second);
+    if (auto rest = ending->rest(key, object, m); rest > 0s) {
+      sums->forget(key);
+      return {again{rest}};
+    }
+    auto set = c.view<views::replica_set>(sets, object);
     if (!set) {
       sums->forget(key);
       return {};
@@ -78,7 +107,7 @@ registration controller(const resource& sets, replica_set::flavour as, std::stri
   out.counts = [=](const cache& c,
                    const std::string& key) -> std::optional<registration::count_again> {
     auto [ns, object_name] = parts_of(key);
-    auto set = c.view<views::replica_set>(sets, c.get(sets, ns, object_name));
+    auto set = c.shared_view<views::replica_set>(sets, c.get(sets, ns, object_name));
     if (!set)
       return std::nullopt;
     return registration::count_again{

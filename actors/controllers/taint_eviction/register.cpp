@@ -26,21 +26,23 @@ std::string node_of(const api::object& pod) {
   return api::peek_text(*pod.body, {"spec", "nodeName"});
 }
 
-void concerns(const cache& c, const control::resource& of, const api::object_ptr& now,
-              const api::object_ptr& before, keys& due) {
-  if (!now)
-    return;
+/// Of the nodes that have any, the taints that evict.
+using tainted_nodes = std::map<std::string, std::vector<views::taint>>;
+
+void concerns(tainted_nodes& tainted, const cache& c, const control::resource& of,
+              const api::object_ptr& now, const api::object_ptr& before, keys& due) {
   if (of == of::pods) {
-    if (!evicting(c, c.get(of::nodes, "", node_of(*now))).empty())
+    if (now && !tainted.empty() && tainted.contains(node_of(*now)))
       due.insert(control::key_of(now->meta));
     return;
   }
+  const auto& node = (now ? now : before)->meta.name;
   auto taints = evicting(c, now);
-  auto old = before ? views::node::from(*before) : result<views::node>{failure{}};
-  if (taints.empty() || (old && evicting(*old) == taints))
-    return;
-  for (const auto& o : c.pods_on(now->meta.name))
-    due.insert(control::key_of(o->meta));
+  if (taints.empty())
+    tainted.erase(node);
+  else if (std::exchange(tainted[node], taints) != taints)
+    for (const auto& o : c.pods_on(node))
+      due.insert(control::key_of(o->meta));
 }
 
 } // namespace
@@ -54,7 +56,9 @@ registration taint_eviction_controller(const dependencies&) {
   out.name = "taint-eviction";
   out.component = "taint-eviction-controller";
   out.reads = {of::nodes, of::pods};
-  out.concerns = concerns;
+  out.concerns = [tainted = std::make_shared<tainted_nodes>()](auto&&... change) {
+    concerns(*tainted, change...);
+  };
   // When a taint that does not say when it was added was first seen.
   auto seen = std::make_shared<std::map<std::string, instant>>();
   out.plan = [=](const cache& c, const std::string& key,

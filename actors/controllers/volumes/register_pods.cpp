@@ -26,11 +26,11 @@ public:
                 const api::object_ptr& before, keys& due) {
     const auto& o = *(now ? now : before);
     if (kind == of::pods) {
-      if (now && may_have_ephemeral(o))
-        due.insert("pod/" + key_of(o.meta));
       for (const auto& key : users_.change(now, before))
         if (auto claim = c.get(claims, o.meta.ns, control::parts_of(key).second))
           due.insert(volume_key(*claim));
+      if (now && users_.may_claim(o) && may_have_ephemeral(o))
+        due.insert("pod/" + key_of(o.meta));
     } else if (kind == claims) {
       due.insert(volume_key(o));
       if (const auto* owner = o.meta.controller(); owner != nullptr && owner->kind == "Pod")

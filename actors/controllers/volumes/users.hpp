@@ -23,6 +23,11 @@ class claim_users : public filing {
 public:
   /// A pod is new, changed or gone. Answers the claims that it uses or used.
   std::set<std::string> change(const api::object_ptr& now, const api::object_ptr& before);
+  /// Whether the pod, as `change` saw it last, may name a claim or have an ephemeral volume.
+  bool may_claim(const api::object& pod) const { return claiming_.contains(pod.meta.uid); }
+
+private:
+  std::set<std::string> claiming_; // uids; a pod's volumes never change
 };
 
 } // namespace troupe::persistent

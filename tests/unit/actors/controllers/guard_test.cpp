@@ -2,7 +2,6 @@
 // object that makes them fail is set aside, and they go on with the others.
 #include "actors/api/policy/inspection.hpp"
 #include "actors/controllers/custom_kinds/plan.hpp"
-#include "actors/controllers/name_space/emptier.hpp"
 #include "actors/controllers/registrations.hpp"
 #include "actors/controllers/shell/quota_waits.hpp"
 #include "actors/controllers/shell/reconciler.hpp"
@@ -84,17 +83,74 @@ TEST_CASE("guard: a namespace whose round throws rests, and the others are empti
     s.put(of::namespaces, "{apiVersion: v1, kind: Namespace, spec: {finalizers: [kubernetes]}, "
                           "metadata: {name: "
                             + name + ", " + being_deleted + "}}");
-  auto first = true;
-  name_space::spawn_emptier(s.place(), {s.with.informer(of::namespaces), s.with.api, {}, [&] {
-                                          invariant(!std::exchange(first, false), "it is not a's");
-                                          return schema::built_in();
-                                        }});
-  s.time.advance(10s);
+  for (auto& [uid, known] : s.state->published)
+    if (known.second->meta.name == "a") {
+      auto unreadable = std::make_shared<api::object>(*known.second);
+      unreadable->body = share("{");
+      known.second = unreadable;
+    }
+  s.start(namespace_controller);
   CHECK(s.said.contains("SetAside a"));
   CHECK(s.asked.count("namespaces/a") == 0);
   CHECK(s.asked.count("namespaces/b") > 0);
-  s.time.advance(30s);
+  s.state->world.change(of::namespaces, "", "a", [](json& t) { t["metadata"]["labels"]["b"] = ""; });
+  s.state->publish();
+  s.time.advance(5s);
   CHECK(s.said.contains("Resumed a"));
+}
+
+TEST_CASE("namespaces: many are emptied with one list for each kind, and then lists of what is left") {
+  guarded_stage s;
+  s.inform({of::namespaces});
+  constexpr std::size_t spaces = 50;
+  for (std::size_t i = 0; i < spaces; ++i)
+    s.put(of::namespaces, "{apiVersion: v1, kind: Namespace, spec: {finalizers: [kubernetes]}, "
+                          "metadata: {name: n"
+                            + std::to_string(i) + ", " + being_deleted + "}}");
+  std::map<std::string, std::string> holder{{"pods", "n1"}, {"configmaps", "n1"}, {"secrets", "n2"}};
+  std::vector<std::string> deleted;
+  s.special = [&](const api::request& r) -> std::optional<api::response> {
+    auto in = holder.find(r.resource);
+    if (in == holder.end() || (!r.ns.empty() && r.ns != in->second))
+      return std::nullopt;
+    json list;
+    list["items"][0]["metadata"] = {{"name", "x"}, {"namespace", in->second}};
+    if (r.resource == "secrets" && r.ns.empty()) // too many: the page does not show n2
+      list = {{"items", json::array()}, {"metadata", {{"continue", "more"}}}};
+    if (r.verb == api::verb::remove_collection) {
+      deleted.push_back(r.resource);
+      holder.erase(in);
+    }
+    return response_with(list.dump());
+  };
+  s.start(namespace_controller);
+  CHECK(holder.empty());
+  CHECK(std::ranges::find(deleted, "pods") < std::ranges::find(deleted, "configmaps"));
+  CHECK(s.asked.count("services/") == 1);
+  CHECK(s.asked.count("pods/") == 4); // of all, before and after the deletion, and the deletion
+  CHECK(s.asked.count("secrets/") == spaces + 3);
+}
+
+TEST_CASE("namespaces: none is let go while its kinds are not known") {
+  guarded_stage s;
+  s.inform({of::namespaces});
+  s.put(of::namespaces, "{apiVersion: v1, kind: Namespace, spec: {finalizers: [kubernetes]}, "
+                        "metadata: {name: a, "
+                          + std::string{being_deleted} + "}}");
+  auto broken = true;
+  std::string status;
+  s.special = [&](const api::request& r) -> std::optional<api::response> {
+    if (r.subresource == "status")
+      status = r.body;
+    if (broken && r.resource == custom_kinds::definitions.plural)
+      return response_with(R"({"message":"odd"})", 500);
+    return std::nullopt;
+  };
+  s.start(namespace_controller);
+  CHECK(status.find("listing the definitions of custom kinds: odd") != std::string::npos);
+  broken = false;
+  s.time.advance(5s);
+  CHECK(status.find("ContentDeleted") != std::string::npos);
 }
 
 TEST_CASE("guard: a quota that cannot be counted rests, and says why") {

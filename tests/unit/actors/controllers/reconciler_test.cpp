@@ -124,6 +124,50 @@ TEST_CASE("reconciler: no more keys are performed at once than it is told") {
   }
 }
 
+TEST_CASE("reconciler: among 200 new sets, each has its first pod long before all have theirs") {
+  setting s{{replica_set_controller({})}};
+  s.time.advance(1s);
+  std::size_t made = 0;
+  std::size_t before_last = 0;
+  s.state->answer = [&](const api::request& r) -> std::optional<api::response> {
+    if (r.verb == api::verb::list)
+      return std::nullopt;
+    if (r.resource == "pods" && r.ns == "z")
+      before_last = made;
+    made += r.resource == "pods" ? 1 : 0;
+    return api::response{};
+  };
+  for (int i = 0; i <= 200; ++i) {
+    auto tree = replica_set(i < 200 ? 10 : 1);
+    tree["metadata"]["namespace"] = i < 200 ? "n" + std::to_string(i) : "z";
+    s.state->world.put(of::replica_sets, tree);
+  }
+  s.state->publish();
+  s.time.advance(1s);
+  CHECK(made == 2001);
+  CHECK(before_last > 0);
+  CHECK(before_last < 700);
+}
+
+TEST_CASE("reconciler: a set whose namespace is being deleted stops asking for pods") {
+  setting s{{replica_set_controller({})}};
+  int tries = 0;
+  s.state->refuse = [&](const api::request& r) -> std::optional<failure> {
+    if (r.verb != api::verb::create)
+      return std::nullopt;
+    ++tries;
+    return failure{.reason = reason::forbidden,
+                   .message = "no new content in namespace d because it is being terminated"};
+  };
+  s.state->world.put(of::replica_sets, replica_set(1));
+  s.state->publish();
+  s.time.advance(20s);
+  CHECK(tries == 1);
+  s.state->refuse = nullptr;
+  s.time.advance(20s);
+  CHECK(s.pods() == 1);
+}
+
 TEST_CASE("reconciler: retries with pauses what is refused, and tells why") {
   setting s{{replica_set_controller({})}};
   bool full = true;

@@ -1,5 +1,7 @@
+#include "actors/controllers/name_space/agenda.hpp"
 #include "actors/controllers/shell/cache.hpp"
 #include "actors/controllers/shell/requests.hpp"
+#include "actors/controllers/shell/turns.hpp"
 #include "actors/controllers/shell/work_queue.hpp"
 #include "config/api/views/pod.hpp"
 
@@ -82,6 +84,97 @@ TEST_CASE("work queue: namespaces take turns, and none takes more than its place
   CHECK(q.next(at(0)) == "b/2");
   q.failed("a/1", at(0));
   CHECK(q.next(at(0)) == "a/3");
+}
+
+TEST_CASE("work queue: a key in a hurry waits for no other, and stays so until it is planned") {
+  work_queue q{work_queue::limits{.lane_keys = 1, .usual_keys = 1}};
+  for (const auto* key : {"a/1", "a/2", "b/1", "c/1"})
+    q.add(key);
+  CHECK(q.next(at(0)) == "a/1");
+  CHECK_FALSE(q.next(at(0)));
+  CHECK_FALSE(q.next_at());
+  q.add("b/1", haste::changed);
+  q.add("a/new", haste::created);
+  CHECK(q.next(at(0)) == "a/new");
+  CHECK(q.next(at(0)) == "b/1");
+  q.postpone("a/new", at(5));
+  CHECK(q.next(at(5)) == "a/new");
+  q.park("a/new");
+  q.unpark();
+  CHECK(q.next(at(5)) == "a/new");
+  CHECK(q.haste_of("a/new") == haste::created);
+  q.add("a/new");
+  q.done("a/new");
+  CHECK_FALSE(q.next(at(5)));
+  q.done("a/1");
+  CHECK(q.next(at(5)) == "c/1");
+}
+
+TEST_CASE("work queue: property: whatever the haste, no key is lost and none is busy twice") {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    random_source random{seed};
+    work_queue q{work_queue::limits{.lane_keys = 2, .usual_keys = 3, .hurried_keys = 4}};
+    std::set<std::string> due;
+    std::vector<std::string> busy;
+    for (int step = 0; step < 3000; ++step) {
+      if (step < 2000 && random.chance(1, 2)) {
+        auto key = std::to_string(random.below(5)) + "/" + std::to_string(random.below(5));
+        q.add(*due.insert(key).first, static_cast<haste>(random.below(3)));
+      } else if (auto key = random.chance(1, 2) ? q.next(at(step)) : std::nullopt) {
+        REQUIRE(std::ranges::count(busy, *key) == 0);
+        due.erase(busy.emplace_back(*key));
+      } else if (!busy.empty()) {
+        std::swap(busy[random.below(busy.size())], busy.back());
+        random.chance(1, 4) ? q.postpone(*due.insert(busy.back()).first, at(step + 3))
+                            : q.done(busy.back());
+        busy.pop_back();
+      }
+      REQUIRE(busy.size() <= 3 + 4 + 4);
+    }
+    CHECK(due.empty());
+  }
+}
+
+TEST_CASE("turns: lanes alternate, firsts overtake but starve nobody, a full lane is passed over") {
+  turns<char> line;
+  std::string full;
+  auto drain = [&] {
+    std::string out;
+    while (auto next = line.pop([&](const std::string& lane) { return lane != full; }))
+      out += *next;
+    return out;
+  };
+  for (char item : {'a', 'b', 'c'})
+    line.push("x", item);
+  line.push("y", 'd');
+  for (char item : {'1', '2', '3', '4'})
+    line.push("x", item, true);
+  CHECK(drain() == "123a4dbc");
+  full = "x";
+  line.push("x", 'e');
+  line.push("y", 'f');
+  CHECK(drain() == "f");
+  full.clear();
+  line.resume("x");
+  CHECK(drain() == "e");
+  CHECK(line.size() == 0);
+}
+
+TEST_CASE("agenda: few rounds at once, and no namespace is begun while many pods end") {
+  name_space::agenda due;
+  for (int i = 0; i < 20; ++i)
+    due.add(std::to_string(i), false);
+  std::size_t rounds = 0;
+  while (due.next(at(0)))
+    ++rounds;
+  CHECK(rounds == name_space::agenda::rounds_at_once);
+  due.done("0", 5000, true, at(0));
+  CHECK_FALSE(due.next(at(0)));
+  due.add("0", true);
+  CHECK(due.next(at(1000)) == "0");
+  due.done("0", 4000, false, at(1000));
+  CHECK_FALSE(due.next(at(1000)));
+  CHECK(due.next(at(5000)) == "8"); // pods that never end hold up nobody
 }
 
 // -- plans -------------------------------------------------------------------------
