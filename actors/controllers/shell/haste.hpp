@@ -1,4 +1,4 @@
-// What goes first when a controller has more to do than the API can take (docs/adr/0044).
+// What goes first when a controller has more to do than the API can take (docs/adr/0045).
 #pragma once
 
 #include <cstdint>
