@@ -102,8 +102,11 @@ void finish_listing(pointer self) {
   s.listing = false;
   s.whole = true;
   const bool indexed = std::exchange(s.objects, {}).indexed();
-  for (auto& e : std::exchange(s.initial, {}))
-    s.objects.put(with_views(e.of));
+  auto listed = std::exchange(s.initial, {});
+  for (auto& e : listed) {
+    e.of = with_views(std::move(e.of)); // held, so that it stays parsed until all are told
+    s.objects.put(e.of, true);
+  }
   if (indexed)
     build_indexes(s);
   ++s.serial;
@@ -136,7 +139,7 @@ bool take(pointer self, const events& news) {
       continue;
     } else {
       e.of = with_views(std::move(e.of));
-      changes.push_back({e.of, s.objects.put(e.of)});
+      changes.push_back({e.of, s.objects.put(e.of, true)});
       kernel::trace::also_caused_by(e.of->cause); // it may have waited for our question
     }
     s.seen = std::max(s.seen, e.of->meta.version);

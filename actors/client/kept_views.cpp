@@ -28,6 +28,12 @@ public:
         return &at->made;
     return nullptr;
   }
+  [[nodiscard]] bool lends() const {
+    for (const auto* at = newest_.load(); at != nullptr; at = at->earlier)
+      if (at->made.view.use_count() > 1)
+        return true;
+    return false;
+  }
   /// Two threads may add the same view; either will do.
   void add(view_reader read, read_view made) {
     auto* fresh = std::make_unique<memo>(memo{read, std::move(made), newest_.load()}).release();
@@ -52,6 +58,11 @@ api::object_ptr with_views(api::object_ptr o) {
     return o;
   const auto* same = o.get();
   return {same, room{std::move(o)}};
+}
+
+bool lends_views(const api::object_ptr& o) {
+  const auto* kept = std::get_deleter<room>(o);
+  return kept != nullptr && kept->lends();
 }
 
 read_view view_of(const api::object_ptr& o, view_reader read) {

@@ -1,5 +1,5 @@
-// A view of an object is parsed once per version and stays with that version, whichever actors of
-// the process ask for it.
+// A view of an object is parsed once and stays with that object, whichever actors of the process
+// ask for it.
 #pragma once
 
 #include "config/api/object.hpp"
@@ -24,6 +24,9 @@ struct read_view {
 /// What `read` makes of `o`, which is not null. An object without room is read at each call.
 /// Any thread may call it.
 read_view view_of(const api::object_ptr& o, view_reader read);
+
+/// Whether anybody else holds one of the views that are kept with `o`.
+bool lends_views(const api::object_ptr& o);
 
 template <class View> std::shared_ptr<const void> read_as(const api::object& o) {
   auto parsed = View::from(o);

@@ -1,5 +1,6 @@
 #include "actors/client/snapshot.hpp"
 
+#include "actors/client/shelf.hpp"
 #include "config/base/effort.hpp"
 
 #include <algorithm>
@@ -25,7 +26,7 @@ void snapshot::index(bool pods) {
     return;
   pods_ = pods;
   objects_.each({}, [&](const entry& e) {
-    refile(e.name, nullptr, e.object.get());
+    refile(e.name, nullptr, e.object->get().get());
     return true;
   });
 }
@@ -71,29 +72,31 @@ void snapshot::refile(const name_ptr& name, const api::object* before, const api
   }
 }
 
-api::object_ptr snapshot::put(const api::object_ptr& o) {
+api::object_ptr snapshot::put(const api::object_ptr& o, bool packable) {
   auto key = name_in(o->meta.ns, o->meta.name);
   const auto* found = objects_.find(key);
-  auto was = found != nullptr ? *found : entry{std::make_shared<const std::string>(key), nullptr};
-  objects_.put({was.name, o});
-  refile(was.name, was.object.get(), o.get());
-  return std::move(was.object);
+  auto name = found != nullptr ? found->name : std::make_shared<const std::string>(std::move(key));
+  auto was = found != nullptr ? found->object->get() : nullptr;
+  objects_.put({name, std::make_shared<shelved>(o, packable)});
+  refile(name, was.get(), o.get());
+  return was;
 }
 
 api::object_ptr snapshot::erase(std::string_view ns, std::string_view name) {
   const auto* found = objects_.find(name_in(ns, name));
   if (found == nullptr)
     return nullptr;
-  auto was = *found;
-  objects_.erase(*was.name);
-  refile(was.name, was.object.get(), nullptr);
-  return std::move(was.object);
+  auto key = found->name;
+  auto was = found->object->get();
+  objects_.erase(*key);
+  refile(key, was.get(), nullptr);
+  return was;
 }
 
 api::object_ptr snapshot::get(std::string_view ns, std::string_view name) const {
   effort::visited();
   const auto* found = objects_.find(name_in(ns, name));
-  return found != nullptr ? found->object : nullptr;
+  return found != nullptr ? found->object->get() : nullptr;
 }
 
 snapshot::objects snapshot::starting_with(std::string_view prefix) const {
@@ -101,7 +104,7 @@ snapshot::objects snapshot::starting_with(std::string_view prefix) const {
   objects_.each(prefix, [&](const entry& e) {
     if (!e.name->starts_with(prefix))
       return false;
-    out.push_back(e.object);
+    out.push_back(e.object->get());
     return true;
   });
   effort::visited(out.size());
@@ -117,7 +120,7 @@ void snapshot::add_members(filing in, std::string_view key, objects& to) const {
     return;
   effort::visited(found->members.size());
   found->members.each({}, [&](const name_ptr& name) {
-    to.push_back(objects_.find(*name)->object);
+    to.push_back(objects_.find(*name)->object->get());
     return true;
   });
 }

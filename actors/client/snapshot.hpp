@@ -9,6 +9,8 @@
 
 namespace troupe::client {
 
+class shelved; // shelf.hpp
+
 /// Every list that it answers is in the order of "namespace/name".
 class snapshot {
 public:
@@ -19,8 +21,9 @@ public:
   void index(bool pods);
   [[nodiscard]] bool indexed() const { return indexed_; }
 
-  /// Adds or replaces an object. Answers the one that it replaces; null: none.
-  api::object_ptr put(const api::object_ptr& o);
+  /// Adds or replaces an object. Answers the one that it replaces; null: none. `packable`: `o` was
+  /// parsed from its body, so that only its bytes need be kept while nobody uses it.
+  api::object_ptr put(const api::object_ptr& o, bool packable = false);
   /// Answers what it removed; null: nothing.
   api::object_ptr erase(std::string_view ns, std::string_view name);
 
@@ -44,7 +47,7 @@ private:
   };
   struct entry {
     name_ptr name; // "namespace/name"
-    api::object_ptr object;
+    std::shared_ptr<shelved> object;
   };
   /// Groups hold names, so a new version that stays in its groups does not touch them.
   struct group {
