@@ -1,9 +1,12 @@
 // For plans that get sums instead of all children (docs/adr/0042). A ledger is a pure class that
 // sums up what belongs to one owner. It is filled once from the cache; from then on it is told only
-// of the objects that have changed since the owner's last plan.
+// of the objects that have changed since the owner's last plan. A small ledger is cheap to fill
+// again, and holds the views of its members, so only the newest of those are kept.
 #pragma once
 
 #include "actors/controllers/shell/cache.hpp"
+
+#include <deque>
 
 namespace troupe::control {
 
@@ -31,11 +34,15 @@ public:
     auto at = all_.find(key);
     if (at == all_.end() || !at->second.ledger.fits(owner)) {
       names all;
+      std::size_t count = 0;
       members([&](const resource& kind, const std::vector<api::object_ptr>& objects) {
+        count += objects.size();
         for (const auto& o : objects)
           all[kind].insert(o->meta.name);
       });
       all_.erase(key);
+      if (count < few_members)
+        note_small(key);
       at = all_.emplace(key, kept{Ledger{owner}, std::move(all)}).first;
     }
     auto& [ledger, changed] = at->second;
@@ -47,11 +54,24 @@ public:
   }
 
 private:
+  static constexpr std::size_t few_members = 128;
+  static constexpr std::size_t most_small = 512;
+
+  /// One that has grown since is dropped too, but only once.
+  void note_small(const std::string& key) {
+    if (small_.size() == most_small) {
+      all_.erase(small_.front());
+      small_.pop_front();
+    }
+    small_.push_back(key);
+  }
+
   struct kept {
     Ledger ledger;
     names changed;
   };
   std::map<std::string, kept> all_;
+  std::deque<std::string> small_; // keys of the ledgers that began with few members, oldest first
 };
 
 } // namespace troupe::control
