@@ -7,6 +7,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <unordered_map>
@@ -61,8 +62,8 @@ public:
   std::vector<identity> questions();
 
   // -- what a plan reads ------------------------------------------------------
-  /// Null: no informer shows it.
-  const identity* shown(const std::string& uid) const;
+  /// Its resource; null: no informer shows it.
+  const control::resource* shown(const std::string& uid) const;
   owner_state state_of(const api::metadata& dependent, const api::owner& owner) const;
   std::vector<identity> dependents(const std::string& uid) const;
   bool has_dependents(const std::string& uid) const;
@@ -79,17 +80,30 @@ private:
     bool blocks = false;
     bool operator==(const edge&) const = default;
   };
-  struct entry {
-    identity who;
-    std::vector<edge> owners;
+  /// What only owners have.
+  struct estate {
     std::set<id> dependents;
+    std::map<std::string, bool> sought; // where it is asked for; true: not found there
+  };
+  /// There is one for each object of the cluster, so it is small.
+  struct entry {
+    const std::string* uid = nullptr; // its key in `by_uid_`
+    std::string place;                // its namespace, then its name
+    std::vector<edge> owners;
+    std::unique_ptr<estate> owns;          // null: nobody has named it
+    const control::resource* of = nullptr; // in `resources_`; null: it was never seen
+    std::uint16_t ns_size = 0;
     bool seen = false;   // some informer shows it
     bool absent = false; // it was seen, and is gone
     bool deleting = false;
     bool foreground = false;
     bool orphans = false;
     bool dirty = false;
-    std::map<std::string, bool> sought; // where it is asked for; true: not found there
+
+    [[nodiscard]] std::string_view ns() const { return std::string_view{place}.substr(0, ns_size); }
+    [[nodiscard]] identity who() const;
+    [[nodiscard]] const std::set<id>& dependents() const;
+    estate& as_owner();
   };
 
   id find(const std::string& uid);
@@ -101,7 +115,8 @@ private:
 
   kind_map kinds_;
   std::unordered_map<std::string, id> by_uid_;
-  std::deque<entry> nodes_;
+  std::vector<std::unique_ptr<entry>> nodes_; // null: free
+  std::set<control::resource> resources_;
   std::vector<id> free_;
   std::deque<id> dirty_;
   std::vector<identity> unseen_;   // to be asked for

@@ -18,7 +18,7 @@ void inquiry::learn(graph& g, const control::resource& of, const api::object_ptr
     if (!mirrored(o))
       return true;
     const auto* other = g.shown(o->meta.uid);
-    return !o->meta.uid.empty() && (other == nullptr || other->of == of);
+    return !o->meta.uid.empty() && (other == nullptr || *other == of);
   };
   if (before && (!now || now->meta.uid != before->meta.uid) && counts(before))
     mirrored(before) ? g.lost(before->meta.uid) : g.gone(before->meta.uid);
