@@ -89,9 +89,7 @@ public:
   const picture& seen() const { return picture_; }
   const queue& waiting() const { return queue_; }
   /// Most of what the picture has interned is no longer used: feed a new core.
-  bool worn_out() const {
-    return picture_.unused_shapes() > 10'000 && 2 * picture_.unused_shapes() > picture_.shapes();
-  }
+  bool worn_out() const { return picture_.worn_out(); }
 
 private:
   struct kept_candidates {

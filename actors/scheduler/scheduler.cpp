@@ -1,5 +1,6 @@
 #include "actors/scheduler/scheduler.hpp"
 
+#include "actors/client/shelf.hpp"
 #include "actors/client/steady.hpp"
 #include "actors/controllers/node_terms.hpp"
 #include "actors/controllers/shell/set_aside.hpp"
@@ -13,7 +14,7 @@ namespace {
 
 constexpr duration wait_most = 1s; // a decide is answered after this, decisions or not
 constexpr std::size_t most_host_ports = 16'384; // of one pod: each is compared with those in use
-// The picture keeps the shapes of pods that are gone. It is made anew when large pods have left
+// The picture keeps traces of pods that are gone. It is made anew when large pods have left
 // more bytes behind than both of these allow: the work of that grows with the number of pods.
 constexpr std::size_t large_pod_bytes = std::size_t{32} << 10;
 constexpr std::size_t most_left_bytes = std::size_t{2} << 20;
@@ -35,7 +36,7 @@ enum kind : std::size_t {
 
 /// All objects of a kind, as the informer tells of them.
 struct followed {
-  std::map<std::string, api::object_ptr> known; // by namespace/name, to feed a fresh picture
+  std::map<std::string, client::packed_object> known; // by namespace/name, to feed a fresh picture
   revision told{};
   bool whole = false;
 };
@@ -207,34 +208,36 @@ void take(pointer self, kind of, const client::informed::news& news) {
     std::map<std::string, api::object_ptr> now;
     for (const auto& e : news.events)
       now.emplace(key_of(*e.of), e.of);
-    for (const auto& [key, o] : known)
-      if (auto at = now.find(key); at == now.end() || at->second->meta.uid != o->meta.uid)
-        drop(*o);
-    known = std::move(now);
-    for (const auto& [key, o] : known)
+    for (const auto& [key, packed] : std::exchange(known, {})) {
+      auto was = packed.unpack();
+      if (auto at = now.find(key); at == now.end() || at->second->meta.uid != was->meta.uid)
+        drop(*was);
+    }
+    for (const auto& [key, o] : now) {
+      known.emplace_hint(known.end(), key, *o);
       put(*o);
+    }
     return;
   }
   for (const auto& e : news.events) {
     auto key = key_of(*e.of);
     auto at = known.find(key);
+    auto was = at != known.end() ? at->second.unpack() : nullptr;
     if (e.what == api::event::kind::deleted) {
-      if (at != known.end()) {
-        drop(*at->second);
+      if (was) {
+        drop(*was);
         known.erase(at);
       }
       continue;
     }
-    if (at != known.end() && at->second->meta.uid != e.of->meta.uid)
-      drop(*at->second);
-    else if (at != known.end()
-             && (at->second->meta.generation != e.of->meta.generation
-                 || at->second->meta.labels != e.of->meta.labels))
-      note_left(s, of, *at->second);
-    const bool same = of == pods && at != known.end() && !s.aside.holds(e.of->meta.uid)
-                      && only_reports(*e.of, *at->second);
-    known[key] = e.of;
-    if (!same)
+    if (was && was->meta.uid != e.of->meta.uid)
+      drop(*was);
+    else if (was
+             && (was->meta.generation != e.of->meta.generation
+                 || was->meta.labels != e.of->meta.labels))
+      note_left(s, of, *was);
+    known[key] = client::packed_object{*e.of};
+    if (of != pods || !was || s.aside.holds(e.of->meta.uid) || !only_reports(*e.of, *was))
       put(*e.of);
   }
 }
@@ -257,7 +260,7 @@ void renew_if_due(pointer self) {
     for (auto of : {csi_drivers, csi_nodes, capacities, classes, volumes, claims, namespaces,
                     budgets, nodes, pods})
       for (const auto& [key, o] : s.all[of].known)
-        feed(self, of, *o);
+        feed(self, of, *o.unpack());
   }
 }
 
@@ -273,7 +276,7 @@ std::vector<decision> decisions(pointer self) {
     const auto& pod = s.core->in_hand();
     if (!pod)
       throw; // no object is to blame
-    set_aside(s, pods, *s.all[pods].known.at(pod->ns + '/' + pod->name), e.what());
+    set_aside(s, pods, *s.all[pods].known.at(pod->ns + '/' + pod->name).unpack(), e.what());
     s.damaged = true;
     return {};
   }
@@ -293,13 +296,13 @@ void answer_if_any(pointer self) {
   auto weigh = [&](pod_ref& p) {
     auto found = known.find(p.ns + '/' + p.name);
     if (found != known.end())
-      p.bytes = found->second->body->size();
+      p.bytes = found->second.body->size();
     return found;
   };
   for (auto& d : all) {
     // It may have waited: for the binder, for a node, for a leader.
     if (auto pod = weigh(d.pod); pod != known.end())
-      kernel::trace::also_caused_by(pod->second->cause);
+      kernel::trace::also_caused_by(pod->second.cause);
     for (auto& victim : d.victims)
       weigh(victim);
   }

@@ -57,8 +57,9 @@ std::uint32_t picture::owner_for(const views::pod_demand& d) {
     auto by_zone = t;
     by_zone.where = zones_;
     by_zone.noted = attention::none;
-    owner_terms_.push_back({.by_node = term_for(std::move(t), "owner " + owner->uid),
-                            .by_zone = term_for(std::move(by_zone), "zones " + owner->uid)});
+    owner_terms_.push_back({.by_node = terms_.add(std::move(t)),
+                            .by_zone = terms_.add(std::move(by_zone)),
+                            .uid = &at->first});
   }
   return at->second;
 }
@@ -67,13 +68,17 @@ std::uint32_t picture::set_for(const views::pod_demand& d, std::uint32_t owner) 
   auto key = d.meta.ns + '\0' + std::to_string(owner) + '\0';
   for (const auto& [name, value] : d.meta.labels)
     key += name + '\0' + value + '\0';
-  auto made = static_cast<std::uint32_t>(sets_.size());
+  auto made = sets_.next();
   auto [at, fresh] = set_ids_.try_emplace(std::move(key), made);
   if (!fresh)
     return at->second;
-  sets_.push_back(
-    {.ns = names_.id(d.meta.ns), .owner_group = owner, .labels = d.meta.labels, .matched = {}});
-  auto& set = sets_.back();
+  sets_.add({.ns = names_.id(d.meta.ns),
+             .owner_group = owner,
+             .labels = d.meta.labels,
+             .matched = {},
+             .key = &at->first});
+  auto& set = sets_[made];
+  ++owner_terms_[owner].sets;
   if (owner != 0)
     set.matched = {owner_terms_[owner].by_node, owner_terms_[owner].by_zone};
   for (auto t : selector_terms_)

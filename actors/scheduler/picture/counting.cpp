@@ -120,18 +120,16 @@ bool picture::matches(const scheduler::term& t, const label_set& s) const {
 }
 
 term_id picture::term_for(scheduler::term t, const std::string& key) {
-  auto made = static_cast<term_id>(terms_.size());
+  auto made = terms_.next();
   auto [at, fresh] = term_ids_.try_emplace(key, made);
   if (!fresh)
     return at->second;
-  terms_.push_back(std::move(t));
-  auto& term = terms_.back();
-  if (term.owner_group != 0) // nobody of this owner was here before
-    return made;
+  auto& term = terms_[terms_.add(std::move(t))];
   selector_terms_.push_back(made);
-  for (auto& s : sets_)
+  sets_.each([&](label_set& s) {
     if (matches(term, s))
       s.matched.push_back(made);
+  });
   recount(term);
   return made;
 }
@@ -150,12 +148,14 @@ void picture::match_again() {
                          [&](term_id t) { return !terms_[t].namespace_selector.nothing; });
   if (!any)
     return;
-  for (auto& s : sets_)
+  sets_.each([&](label_set& s) {
     std::erase_if(s.matched, [&](term_id t) { return terms_[t].owner_group == 0; });
+  });
   for (auto t : selector_terms_) {
-    for (auto& s : sets_)
+    sets_.each([&](label_set& s) {
       if (matches(terms_[t], s))
         s.matched.push_back(t);
+    });
     recount(terms_[t]);
   }
   ++epoch_;

@@ -35,6 +35,7 @@ public:
     return made;
   }
   const std::string& text(name_id id) const { return texts_[id]; }
+  std::size_t size() const { return texts_.size(); }
   /// nullptr when nobody named it yet.
   const name_id* find(std::string_view text) const {
     auto found = ids_.find(text);

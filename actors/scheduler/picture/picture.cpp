@@ -5,6 +5,8 @@
 namespace troupe::scheduler {
 namespace {
 
+constexpr std::size_t most_idle_shapes = 256; // the next pod may be like the one that just went
+
 using amounts = std::vector<std::pair<name_id, std::int64_t>>;
 
 void add_amount(amounts& to, name_id name, std::int64_t n) {
@@ -189,15 +191,56 @@ const pod_id* picture::find_pod(std::string_view uid) const {
   return at == by_uid_.end() ? nullptr : &at->second;
 }
 
-pod_id picture::put_pod(const views::pod_demand& d) {
+shape_id picture::shape_for(const views::pod_demand& d) {
   auto key = shape_key(d);
-  auto known = by_key_.find(key);
-  if (known == by_key_.end()) {
-    shapes_.push_back(compile(d));
-    known = by_key_.emplace(std::move(key), static_cast<shape_id>(shapes_.size() - 1)).first;
-    ++unused_;
-  }
-  auto s = known->second;
+  if (auto known = by_key_.find(key); known != by_key_.end())
+    return known->second;
+  const auto lasting = names_.size() + selector_terms_.size();
+  auto id = shapes_.add(compile(d));
+  auto& made = shapes_[id];
+  made.key = &by_key_.emplace(std::move(key), id).first->first;
+  made.leaves_traces = names_.size() + selector_terms_.size() > lasting || !made.claims.empty();
+  ++sets_[made.label_set].shapes;
+  return id;
+}
+
+void picture::leave_shape(shape_id s) {
+  if (--shapes_[s].users > 0)
+    return;
+  idle_.push_back(s);
+  if (idle_.size() <= most_idle_shapes)
+    return;
+  if (auto oldest = idle_.front(); shapes_.has(oldest) && shapes_[oldest].users == 0)
+    drop_shape(oldest);
+  idle_.pop_front();
+}
+
+/// With its label set and its owner's terms, unless other shapes have them too.
+void picture::drop_shape(shape_id id) {
+  const auto set_id = shapes_[id].label_set;
+  auto& owner = owner_terms_[shapes_[id].owner];
+  traces_ += shapes_[id].leaves_traces ? 1 : 0;
+  by_key_.erase(by_key_.find(*shapes_[id].key));
+  shapes_.drop(id);
+  if (--sets_[set_id].shapes > 0)
+    return;
+  set_ids_.erase(set_ids_.find(*sets_[set_id].key));
+  sets_.drop(set_id);
+  if (owner.uid == nullptr || --owner.sets > 0)
+    return;
+  terms_.drop(owner.by_node);
+  terms_.drop(owner.by_zone);
+  owner_ids_.erase(owner_ids_.find(*std::exchange(owner.uid, nullptr)));
+}
+
+bool picture::worn_out() const {
+  constexpr std::size_t many = 10'000;
+  const auto dropped = shapes_.next() - shapes_.size(); // each leaves a few words
+  return traces_ + dropped / 32 > std::max(many, shapes_.size()) || pods_.size() > many + 4 * pods();
+}
+
+pod_id picture::put_pod(const views::pod_demand& d) {
+  auto s = shape_for(d);
   auto at = by_uid_.find(d.meta.uid);
   if (at != by_uid_.end()) {
     auto& p = pods_[at->second];
@@ -210,9 +253,8 @@ pod_id picture::put_pod(const views::pod_demand& d) {
     if (p.shape != s) { // its labels or requests changed
       auto node = p.node;
       displace(at->second);
-      unused_ += --shapes_[p.shape].users == 0 ? 1 : 0;
-      unused_ -= shapes_[s].users++ == 0 ? 1 : 0;
-      p.shape = s;
+      ++shapes_[s].users;
+      leave_shape(std::exchange(p.shape, s));
       if (node != no_node)
         place(at->second, node);
     }
@@ -236,7 +278,7 @@ pod_id picture::put_pod(const views::pod_demand& d) {
                .preempts = d.preempts,
                .terminating = d.meta.deleted.has_value(),
                .created = d.meta.created.value_or(instant{})};
-  unused_ -= shapes_[s].users++ == 0 ? 1 : 0;
+  ++shapes_[s].users;
   by_uid_.emplace(d.meta.uid, id);
   return id;
 }
@@ -244,7 +286,7 @@ pod_id picture::put_pod(const views::pod_demand& d) {
 void picture::drop_pod(pod_id id) {
   displace(id);
   auto& p = pods_[id];
-  unused_ += --shapes_[p.shape].users == 0 ? 1 : 0;
+  leave_shape(p.shape);
   by_uid_.erase(p.uid);
   p = {};
   free_pods_.push_back(id);

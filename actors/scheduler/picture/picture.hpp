@@ -1,6 +1,7 @@
 // The cluster as the scheduler keeps it: columns per node, sums per domain, changed piece by piece.
 #pragma once
 
+#include "actors/scheduler/picture/numbered.hpp"
 #include "actors/scheduler/picture/storage.hpp"
 #include "actors/scheduler/picture/terms.hpp"
 
@@ -114,8 +115,9 @@ public:
   domain_id zone(node_id n) const { return topologies_[zones_].of_node[n]; }
   const scheduler::storage& storage() const { return storage_; }
   node_id find_node(std::string_view name) const;
-  /// Shapes that no pod has any more; when they prevail, a fresh picture is due.
-  std::size_t unused_shapes() const { return unused_; }
+  /// Most of its memory is for what is gone: a fresh picture is due.
+  bool worn_out() const;
+  /// Those of pods, and the last few that no pod has any more.
   std::size_t shapes() const { return shapes_.size(); }
   /// Slots, live or not.
   std::size_t slots() const { return rest_.size(); }
@@ -141,6 +143,9 @@ private:
   node_id slot_for(std::string_view name);
   void free_slot(node_id n);
   shape compile(const views::pod_demand& d);
+  shape_id shape_for(const views::pod_demand& d);
+  void leave_shape(shape_id s);
+  void drop_shape(shape_id id);
   void compile_terms(const views::pod_demand& d, shape& s);
   void compile_affinity(const views::pod_demand& d, shape& s);
   void compile_spread(const views::pod_demand& d, shape& s);
@@ -177,17 +182,20 @@ private:
   std::unordered_map<std::string, pod_id> by_uid_;
   std::vector<pod_id> free_pods_;
 
-  std::deque<shape> shapes_;
+  numbered<shape> shapes_;
+  std::deque<shape_id> idle_; // shapes that lost their last pod, oldest first
   std::unordered_map<std::string, shape_id> by_key_;
-  std::deque<scheduler::term> terms_;
+  numbered<scheduler::term> terms_;
   std::vector<term_id> selector_terms_; // all but those of owners
   std::unordered_map<std::string, term_id> term_ids_;
-  std::deque<label_set> sets_;
+  numbered<label_set> sets_;
   std::unordered_map<std::string, std::uint32_t> set_ids_;
   std::vector<topology> topologies_;
   struct owner_terms {
     term_id by_node = 0;
     term_id by_zone = 0;
+    const std::string* uid = nullptr; // its key in `owner_ids_`
+    std::uint32_t sets = 0;           // label sets of its pods
   };
   std::vector<owner_terms> owner_terms_{{}}; // by owner group; 0 is nobody
   std::unordered_map<std::string, std::uint32_t> owner_ids_;
@@ -197,7 +205,7 @@ private:
   std::uint64_t log_start_ = 0;
   std::uint64_t epoch_ = 0;
   std::uint64_t changes_ = 0;
-  std::size_t unused_ = 0;
+  std::size_t traces_ = 0; // dropped shapes that left some
   std::size_t live_nodes_ = 0;
 };
 

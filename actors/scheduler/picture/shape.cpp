@@ -71,7 +71,7 @@ public:
       std::apply([this](const auto&... all) { (this->add(all), ...); }, parts(value));
     }
   }
-  std::string take() { return std::move(out_); }
+  std::string take() const { return out_; } // a copy has no spare room
 
 private:
   std::string out_;

@@ -85,6 +85,8 @@ struct shape {
   std::vector<claim_id> claims;
   std::vector<name_id> images;
   std::uint32_t users = 0; // pods in the picture
+  const std::string* key = nullptr; // under which the picture finds it
+  bool leaves_traces = false;       // names, terms or claims that the picture does not forget
 };
 
 /// All that plugins read of a pod, as bytes: equal text, equal shape.

@@ -41,6 +41,8 @@ struct label_set {
   std::uint32_t owner_group = 0;
   api::string_map labels;
   std::vector<term_id> matched; // all terms that match it
+  const std::string* key = nullptr; // under which the picture finds it
+  std::uint32_t shapes = 0;         // that have it
 };
 
 } // namespace troupe::scheduler
