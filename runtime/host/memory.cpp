@@ -28,6 +28,14 @@ void bound_thread_caches() {
 #endif
 }
 
+std::size_t spare_memory() {
+  std::size_t bytes = 0;
+#if TROUPE_TCMALLOC
+  MallocExtension::instance()->GetNumericProperty("tcmalloc.pageheap_free_bytes", &bytes);
+#endif
+  return bytes;
+}
+
 void give_back_memory() {
 #if TROUPE_TCMALLOC
   MallocExtension::instance()->ReleaseFreeMemory();

@@ -46,13 +46,15 @@ result<tcp::acceptor> listen_on(boost::asio::io_context& loop, const listen_addr
 
 /// The allocator keeps what closed connections held, and what handshakes of open ones needed (a
 /// third of their memory); giving it back costs milliseconds, so it is done when many came or went,
-/// and not often.
+/// and not often. So it is when much is spare for another reason: a large cluster is never quiet.
 class memory_return {
 public:
   void look(std::uint64_t open, steady::time_point now) {
     most_ = std::max(most_, open);
     least_ = std::min(least_, open);
-    if ((most_ < open + worthwhile && open < least_ + worthwhile) || now < last_ + pause)
+    if (now < last_ + pause)
+      return;
+    if (most_ < open + worthwhile && open < least_ + worthwhile && runtime::spare_memory() < much)
       return;
     runtime::give_back_memory();
     most_ = least_ = open;
@@ -61,6 +63,7 @@ public:
 
 private:
   static constexpr std::uint64_t worthwhile = 256;
+  static constexpr std::size_t much = 32U << 20U; // bytes
   static constexpr duration pause = 10s;
   std::uint64_t most_ = 0;
   std::uint64_t least_ = 0;
