@@ -4,6 +4,7 @@
 #include "actors/api/pipeline/calls.hpp"
 #include "actors/api/pipeline/context.hpp"
 #include "actors/api/pipeline/dry_run.hpp"
+#include "actors/api/pipeline/event_sweep.hpp"
 #include "actors/api/pipeline/kinds.hpp"
 #include "actors/api/pipeline/list.hpp"
 #include "actors/api/pipeline/proxied.hpp"
@@ -117,6 +118,8 @@ result<step> run(const api::request& r, const store::view& view, const environme
   const auto* sub = r.subresource.empty() ? nullptr : of->find(r.subresource);
   if (!r.subresource.empty() && !sub)
     return no_such_path();
+  if (is_event_sweep(r, env))
+    return sweep_events(r, view, env);
   auto everywhere = of->namespaced && r.ns.empty() && r.verb == verb::remove_collection;
   if (((sub ? sub->verbs : of->verbs) & bit_of(r.verb)) == 0 || everywhere)
     return no_such_method();

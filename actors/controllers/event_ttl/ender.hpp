@@ -1,5 +1,5 @@
-// The actor that deletes Events after their time. It watches them, and keeps of each no more than
-// its name and when it ends.
+// The actor that deletes Events after their time, or earlier when there are too many. It watches
+// them, and keeps of each no more than its name, its type and when it ends.
 #pragma once
 
 #include "actors/client/protocol.hpp"
@@ -16,10 +16,11 @@ struct open_again {
 using ender_actor = caf::typed_actor<proto::tell<look>, proto::tell<open_again>>;
 
 struct ender_settings {
-  duration ttl = 1h; // eventTTL
+  duration ttl = 1h;    // eventTTL; 0: for ever
+  std::size_t most = 0; // maxEvents; 0: any number
   client::api_actor api;
   api::user user;
-  std::size_t at_once = 16; // deletions
+  std::size_t at_once = 16; // requests
 };
 
 ender_actor spawn_ender(const kernel::place& at, ender_settings with);

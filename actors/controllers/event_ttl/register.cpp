@@ -5,8 +5,10 @@
 namespace troupe::control {
 
 registration event_ttl_controller(const dependencies& with) {
-  event_ttl::ender_settings ends{
-    .ttl = with.settings->event_ttl, .api = with.api, .user = with.user};
+  event_ttl::ender_settings ends{.ttl = with.settings->event_ttl,
+                                 .most = with.settings->max_events,
+                                 .api = with.api,
+                                 .user = with.user};
   registration out;
   out.name = "event-ttl";
   out.actor = [ends](const kernel::place& at) { return event_ttl::spawn_ender(at, ends); };

@@ -1,5 +1,6 @@
 #include "actors/main/master/status.hpp"
 
+#include "actors/controllers/event_ttl/surplus.hpp"
 #include "actors/kernel/links/names.hpp"
 #include "config/api/object.hpp"
 
@@ -49,7 +50,8 @@ std::string metrics_of(const master_status& now) {
   return gauge("troupe_store_read_only", store.read_only ? 1 : 0)
          + gauge("troupe_store_free_bytes", store.free_bytes)
          + gauge("troupe_store_reserve_bytes", store.reserve_bytes)
-         + renewal::metrics_of(now.certificates);
+         + "# TYPE troupe_events_deleted_early_total counter\ntroupe_events_deleted_early_total "
+         + std::to_string(event_ttl::surplus_deleted) + "\n" + renewal::metrics_of(now.certificates);
 }
 
 } // namespace troupe::program

@@ -5,28 +5,42 @@
 namespace troupe::event_ttl {
 namespace {
 
-api::metadata event(const std::string& name, std::uint64_t version) {
-  api::metadata out;
-  out.ns = "a";
-  out.name = name;
-  out.version = revision{version};
+instant second(int s) { return instant{} + std::chrono::seconds{s}; }
+
+std::string names_of(const std::vector<noted>& those) {
+  std::string out;
+  for (const auto& one : those)
+    out += one.name + '@' + to_string(one.version) + ' ';
   return out;
 }
 
-TEST_CASE("events: each version ends in its time, the soonest first") {
+TEST_CASE("events: the newest version of each ends in its time, the soonest first") {
   due_events due;
-  auto at = [](int s) { return instant{} + std::chrono::seconds{s}; };
-  due.note(event("late", 1), at(30));
-  due.note(event("soon", 2), at(10));
-  due.note(event("soon", 3), at(20)); // written again: the first deletion will find another version
-  CHECK(due.take(at(9), 10).empty());
-  auto first = due.take(at(10), 10);
-  REQUIRE(first.size() == 1);
-  CHECK(first[0].at.name == "soon");
-  CHECK(first[0].at.version == revision{2});
-  CHECK(due.take(at(100), 1)[0].at.version == revision{3});
-  CHECK(due.take(at(100), 10)[0].at.name == "late");
+  due.note({"a", "late", revision{1}, second(30), worth::held});
+  due.note({"a", "again", revision{2}, second(5)});
+  due.note({"a", "again", revision{4}, second(20), worth::warning});
+  due.note({"a", "again", revision{2}, second(6)}); // its deletion failed meanwhile
+  due.note({"b", "soon", revision{3}, second(10)});
+  due.note({"b", "gone", revision{5}, second(1)});
+  due.forget("b", "gone");
+  due.forget("c", "unknown");
+  CHECK(due.take(second(9), 10).empty());
+  CHECK(names_of(due.take(second(100), 2)) == "soon@3 again@4 ");
+  CHECK(names_of(due.take(second(100), 10)) == "late@1 ");
   CHECK(due.size() == 0);
+}
+
+TEST_CASE("events: too many are taken from the largest namespace, old Normal ones first") {
+  due_events due;
+  due.note({"quiet", "few", revision{1}, second(1)});
+  due.note({"noisy", "held", revision{2}, second(2), worth::held});
+  for (int i = 3; i < 9; ++i)
+    due.note({"noisy", i < 6 ? "w" + std::to_string(i) : "n" + std::to_string(i),
+              static_cast<revision>(i), second(i), i < 6 ? worth::warning : worth::normal});
+  CHECK(due.take_excess(7, 10).empty());
+  CHECK(names_of(due.take_excess(2, 2)) == "n6@6 n7@7 ");
+  CHECK(names_of(due.take_excess(2, 10)) == "n8@8 w3@3 w4@4 ");
+  CHECK(names_of(due.take(second(100), 10)) == "few@1 held@2 w5@5 ");
 }
 
 TEST_CASE("events: how old one is, it says itself") {
