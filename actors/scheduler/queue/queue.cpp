@@ -9,7 +9,7 @@ void queue::activate(pod_id p, const entry& e) {
   auto [at, fresh] = all.lines.try_emplace(e.workload);
   auto& own = at->second;
   if (fresh)
-    own.round = all.round;
+    own.round = all.round + (++all.joined > most_joining ? 1 : 0);
   else
     all.turns.erase({own.round, *own.pods.begin()});
   own.pods.emplace(e.created, p);
@@ -23,6 +23,8 @@ void queue::deactivate(pod_id p, const entry& e, bool served) {
   all.turns.erase({own.round, *own.pods.begin()});
   own.pods.erase({e.created, p});
   --active_;
+  if (served && own.round != all.round)
+    all.joined = 0;
   if (served)
     all.round = own.round++;
   if (own.pods.empty())

@@ -75,7 +75,10 @@ private:
     std::map<std::uint64_t, line> lines;             // by workload; none is empty
     std::set<std::pair<std::uint64_t, timed>> turns; // of each line, its round and its oldest pod
     std::uint64_t round = 0;                         // of the last turn
+    std::size_t joined = 0;                          // lines that were begun in that round
   };
+  /// Further ones wait for the next round, so that every round ends.
+  static constexpr std::size_t most_joining = 64;
 
   void activate(pod_id p, const entry& e);
   /// `served`: it had its workload's turn.

@@ -34,6 +34,18 @@ TEST_CASE("queue: workloads take turns within a priority, and a new one need not
   CHECK(q.active() == 21);
 }
 
+TEST_CASE("queue: a large workload has its turns while new ones keep coming") {
+  queue q;
+  for (pod_id p = 0; p < 100; ++p)
+    q.add(p, 0, t0, false, t0, 0);
+  int turns = 0;
+  for (pod_id p = 100; p < 1100; ++p) {
+    q.add(p, 0, t0 + p * 1s, false, t0, p);
+    turns += q.pop(t0).value_or(p) < 100 ? 1 : 0;
+  }
+  CHECK(turns >= 10);
+}
+
 TEST_CASE("queue: pauses double from one second to ten") {
   queue q;
   q.add(1, 0, t0, false, t0);
