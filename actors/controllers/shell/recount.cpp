@@ -36,17 +36,17 @@ std::optional<revision> trusted_from(const cache& known, const registration::cou
   if (!list.is_object() || !list.contains("items") || !selector)
     return std::nullopt;
   revision newest{};
-  std::set<const api::object*> there;
+  std::set<api::object_ptr> there; // held: one that is parsed again has another address
   for (const auto& item : list["items"]) {
     auto o = known.get(which.of, which.ns, item["metadata"].value("name", ""));
     if (!o || o->meta.uid != item["metadata"].value("uid", ""))
       return std::nullopt;
     newest = std::max(newest, listed_version(item));
-    there.insert(o.get());
+    there.insert(std::move(o));
   }
   auto read_at = listed_version(list);
   for (const auto& o : known.selected(which.of, which.ns, *selector))
-    if (o->meta.version <= read_at && !there.contains(o.get()))
+    if (o->meta.version <= read_at && !there.contains(o))
       return std::nullopt;
   return newest;
 }
