@@ -29,15 +29,16 @@ void book::made(const std::string& id, const std::string& uid) {
   p.ids.insert(id);
   p.print = 0;
   p.made_in = lists_;
+  p.made_as = ++makes_;
   p.empty = false;
   owners_[id] = uid;
 }
 
 void book::removed(const std::string& id) { removed_.push_back(id); }
 
-void book::emptied(const std::string& uid) {
-  if (auto found = pods_.find(uid);
-      found != pods_.end() && !std::exchange(found->second.empty, true))
+void book::emptied(const std::string& uid, std::uint64_t as_of) {
+  if (auto found = pods_.find(uid); found != pods_.end() && found->second.made_as <= as_of
+                                    && !std::exchange(found->second.empty, true))
     emptied_.push_back(uid);
 }
 

@@ -20,7 +20,9 @@ public:
   void made(const std::string& id, const std::string& uid);
   /// These two take effect with the next round: events may still be on their way.
   void removed(const std::string& id);
-  void emptied(const std::string& uid);
+  /// `as_of`: `makes()` when the look began; it says nothing of what was made since.
+  void emptied(const std::string& uid, std::uint64_t as_of = UINT64_MAX);
+  std::uint64_t makes() const { return makes_; }
 
   /// The pod that an event concerns; empty: nothing is left of it; nothing: the id is unknown.
   /// The runtime's state may lag behind an end, so rounds 1, 2, 4 and 8 after it check the pod too.
@@ -39,6 +41,7 @@ private:
     std::set<std::string> ids;
     std::size_t print = 0;     // of the last list; 0: not known
     std::uint64_t made_in = 0; // `lists_` when it last got an id; 0: never
+    std::uint64_t made_as = 0; // likewise `makes_`
     bool empty = false;
   };
   void forget(const std::string& uid);
@@ -50,6 +53,7 @@ private:
   std::vector<std::string> emptied_;          // uids
   std::string last_checked_;
   std::uint64_t lists_ = 1;
+  std::uint64_t makes_ = 0;
 };
 
 } // namespace troupe::engine

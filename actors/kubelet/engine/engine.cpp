@@ -178,10 +178,10 @@ runtime::reply<void> to_removed(pointer self, std::string id, kernel::promise<ke
 runtime::reply<runtime::pod_state> to_inspected(pointer self, std::string uid,
                                                 kernel::promise<inspected> later) {
   return answer_with<runtime::pod_state>(
-    std::move(later), [self, me = caf::actor_cast<engine_actor>(self),
-                       uid = std::move(uid)](runtime::pod_state state) {
+    std::move(later), [self, me = caf::actor_cast<engine_actor>(self), uid = std::move(uid),
+                       as_of = self->state.known.makes()](runtime::pod_state state) {
       if (state.sandboxes.empty() && state.containers.empty())
-        kernel::tell(me, driver_timer{[self, uid] { self->state.known.emptied(uid); }});
+        kernel::tell(me, driver_timer{[self, uid, as_of] { self->state.known.emptied(uid, as_of); }});
       return inspected{std::move(state)};
     });
 }

@@ -22,6 +22,15 @@ void plant_sandbox(node& n) {
   (*n.runtime)->run_sandbox({.pod = {"stray", "default", "uid-stray"}}, [](const auto&) {});
 }
 
+TEST_CASE("book: a look that began before a sandbox was made does not hide its pod") {
+  engine::book known;
+  const auto began = known.makes();
+  known.made("s", "uid");
+  known.emptied("uid", began);
+  CHECK(known.heard({change_kind::exited, "s"}) == "uid");
+  CHECK(known.round() == uid_set{"uid"});
+}
+
 TEST_CASE("book: every pod has its turn, whatever comes and goes") {
   random_source chance{30};
   engine::book known;
