@@ -157,6 +157,16 @@ leadership leadership_now(host_ptr self) {
   return out;
 }
 
+/// The more objects a new leader must read, the longer a stall that is cheaper than an election.
+std::uint32_t patience(const replica_host& s) {
+  constexpr std::uint64_t objects_per_timeout = 20'000;
+  constexpr duration longest = 1s;
+  const auto timeout = s.with.settings.tick * s.with.settings.raft.election_ticks;
+  const auto most = static_cast<std::uint64_t>(std::max<duration::rep>(longest / timeout, 1));
+  const auto objects = s.current ? s.current->count("") : 0;
+  return static_cast<std::uint32_t>(std::min(1 + objects / objects_per_timeout, most));
+}
+
 /// A leader's heartbeats go before the writes that wait here. A follower's tick stays behind the
 /// leader's messages: it must not campaign because it has not read them.
 void next_tick(host_ptr self) {
@@ -223,7 +233,7 @@ replica_interface::behavior_type behave(host_ptr self, replica_dependencies with
     [self](const kernel::link_down& m) { connection_lost(self, m.peer); },
     [self](const tick&) {
       next_tick(self);
-      step(self, raft::tick{});
+      step(self, raft::tick{patience(self->state)});
       tell_hub(self);
       keep_up(self);
       keep_health(self);

@@ -51,7 +51,8 @@ effects core::step(const event& e) {
   return out;
 }
 
-void core::on(const tick&, effects& out) {
+void core::on(const tick& now, effects& out) {
+  patience_ = now.patience;
   ++elapsed_;
   bool beat = ++beat_ >= options_.heartbeat_ticks;
   if (beat)
@@ -59,7 +60,7 @@ void core::on(const tick&, effects& out) {
   load_failed_ = false;
   write_age_ = writes_.empty() ? 0 : write_age_ + 1;
   if (auto* l = std::get_if<leader>(&role_)) {
-    if (elapsed_ >= options_.election_ticks) {
+    if (elapsed_ >= patient_ticks()) {
       elapsed_ = 0;
       l->transfer_to = nobody;
       check_quorum(out);
@@ -71,7 +72,8 @@ void core::on(const tick&, effects& out) {
     }
     return;
   }
-  if (elapsed_ >= timeout_) {
+  auto grace = known_leader() == nobody ? 0 : patient_ticks() - options_.election_ticks;
+  if (elapsed_ >= timeout_ + grace) {
     if (can_campaign())
       return start_campaign(vote_kind::pre, false, out);
     return become_follower(ballot_.term, nobody,
@@ -107,7 +109,7 @@ member_id core::known_leader() const {
 
 // A leader too: it has heard a quorum within the last election timeout, or steps down (6.2).
 bool core::hears_leader() const {
-  return known_leader() != nobody && elapsed_ < options_.election_ticks;
+  return known_leader() != nobody && elapsed_ < patient_ticks();
 }
 
 void core::become_follower(term_id term, member_id leading, effects& out) {

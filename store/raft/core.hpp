@@ -113,7 +113,8 @@ private:
   void become_leader(effects& out);
   void leave_role(effects& out); // answers what waits for the role
   bool can_campaign() const;
-  bool disk_stalls() const { return write_age_ >= options_.election_ticks; }
+  std::uint32_t patient_ticks() const { return patience_ * options_.election_ticks; }
+  bool disk_stalls() const { return write_age_ >= patient_ticks(); }
   bool hears_leader() const;
   member_id known_leader() const;
   role_name role() const;
@@ -200,6 +201,7 @@ private:
   std::uint32_t elapsed_ =
     0; // ticks since the leader was heard, or since the campaign or check began
   std::uint32_t timeout_ = 0;   // ticks
+  std::uint32_t patience_ = 1;  // of the last tick
   std::uint32_t campaigns_ = 0; // begun since a leader was heard
   std::uint32_t write_age_ = 0; // ticks in which none of the writes under way has finished
   std::uint32_t beat_ = 0;      // ticks since the last heartbeat or repetition

@@ -6,7 +6,11 @@
 namespace troupe::raft {
 
 /// One tick of the host's clock has passed.
-struct tick {};
+struct tick {
+  /// At least 1. From now on a known leader, its quorum and a disk are given so many election
+  /// timeouts. Elections themselves keep their pace.
+  std::uint32_t patience = 1;
+};
 
 /// Campaign now, without waiting for the timeout (a lone voter's start; a test's).
 struct campaign {};

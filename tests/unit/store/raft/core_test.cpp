@@ -58,6 +58,29 @@ TEST_CASE("core: the election timeout lies between one and two election times") 
   CHECK(seen.size() == 10);
 }
 
+TEST_CASE("core: patience lengthens the wait for a known leader, and no other") {
+  const letter beat{member_id{2}, member_id{1}, term_id{1}, heartbeat{}};
+  auto ticks_until_campaign = [](core& c, std::uint32_t patience) {
+    std::uint32_t ticks = 0;
+    for (; c.look().leadership.role == role_name::follower; ++ticks)
+      (void)c.step(tick{patience});
+    return ticks;
+  };
+  for (std::uint32_t patience : {1U, 2U, 5U}) {
+    core led{named(1), fresh({1, 2, 3})};
+    (void)finish(led, led.step(received{beat}));
+    auto ticks = ticks_until_campaign(led, patience);
+    CHECK((ticks >= 10 * patience && ticks < 10 * patience + 10));
+    core alone{named(1), fresh({1, 2, 3})};
+    CHECK(ticks_until_campaign(alone, patience) < 20);
+    core bereft{named(1), fresh({1, 2, 3})};
+    (void)finish(bereft, bereft.step(received{beat}));
+    (void)bereft.step(tick{patience});
+    (void)bereft.step(connection_reset{member_id{2}});
+    CHECK(ticks_until_campaign(bereft, patience) == 0);
+  }
+}
+
 TEST_CASE("core: a member without a configuration waits to be told") {
   core c{named(4), fresh({})};
   for (int i = 0; i < 100; ++i)
