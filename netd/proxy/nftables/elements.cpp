@@ -131,7 +131,10 @@ void nft_elements::fill_slots(const std::string& key, entrance& e, const endpoin
 void nft_elements::settle(const position& at) {
   auto& e = entrances_.at(at);
   const auto& key = at.second;
-  const auto* next = e.wanted.empty() ? nullptr : &e.wanted.begin()->second;
+  const wish* next = nullptr;
+  for (const auto& [service, w] : e.wanted)
+    if (next == nullptr || (next->to.endpoints.empty() && !w.to.endpoints.empty()))
+      next = &w;
   if (e.served) {
     hold_verdict(key, *e.served, -1);
     if (next == nullptr || (next->sticky_seconds == 0) != (e.served->sticky_seconds == 0)) {

@@ -117,6 +117,20 @@ TEST_CASE("nftables elements: an address that changes hands in one step is repla
     != std::string::npos);
 }
 
+TEST_CASE("nftables elements: of two that want one way, one with endpoints has it") {
+  for (const auto* without : {"a/first", "z/last"}) {
+    nft_elements all;
+    all.put("m/stand-in", {web({{"10.244.1.2", 8080}})});
+    all.applied();
+    all.put(without, {web({})});
+    CHECK(all.change_script(options).empty());
+    all.put("m/stand-in", {});
+    all.applied();
+    CHECK(all.shown().contains("refused_services"));
+    CHECK_FALSE(all.shown().contains("services"));
+  }
+}
+
 TEST_CASE("nftables elements: after a loss everything differs, and nothing is deleted") {
   nft_elements all;
   all.put("default/web", {web({{"10.244.1.2", 8080}})});
