@@ -55,8 +55,9 @@ private:
       events_ = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
     if (events_ < 0)
       complain(errno);
-    watched_.clear();
-    due_ = {root_};
+    for (const auto& [watch, one] : std::exchange(watched_, {}))
+      due_.insert(one); // it may be gone
+    due_.insert(root_);
     root_watch_ = add_watch(root_);
   }
 
@@ -122,8 +123,10 @@ private:
         to.insert(pod_of(one.path.parent_path()));
       return;
     }
-    for (std::filesystem::directory_iterator at{one.path, error}, end; !error && at != end;
-         at.increment(error))
+    std::filesystem::directory_iterator at{one.path, error};
+    if (one.depth == 1 && at == end(at)) // its logs came and went between two looks
+      to.insert(pod_of(one.path));
+    for (; !error && at != end(at); at.increment(error))
       visit({at->path(), one.depth + 1}, to);
   }
 

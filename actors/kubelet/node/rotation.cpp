@@ -12,6 +12,7 @@ struct rotation_state {
   std::set<std::string> due;           // uids of the pods of this look
   std::set<std::string> again;         // and of the next, whether their logs change or not
   std::vector<stream::writer> running; // of this look's pods so far
+  bool listed = false;                 // the runtime has told which pods ran before the first look
 };
 using rotation_ptr = kernel::self_ptr<rotation_actor, rotation_state>;
 
@@ -69,6 +70,21 @@ void find_writers(rotation_ptr self) {
     });
 }
 
+/// The watch cannot name a pod whose logs were deleted before it began.
+void add_earlier_pods(rotation_ptr self) {
+  if (self->state.listed)
+    return find_writers(self);
+  self->ask(self->state.with.engine, engine::list{}, log_runtime_deadline)
+    .then([self](const result<engine::listed>& r) {
+      self->state.listed = r.has_value();
+      if (r)
+        for (const auto& c : r->all.containers)
+          if (c.state == runtime::container_state::running)
+            self->state.due.insert(c.pod_uid);
+      find_writers(self);
+    });
+}
+
 void look_at_logs(rotation_ptr self) {
   using uids = std::set<std::string>;
   auto job = [watch = self->state.with.watch] { return result<uids>{watch()}; };
@@ -76,7 +92,7 @@ void look_at_logs(rotation_ptr self) {
     self->state.due = std::exchange(self->state.again, {});
     if (r)
       self->state.due.merge(*r);
-    find_writers(self);
+    add_earlier_pods(self);
   });
 }
 

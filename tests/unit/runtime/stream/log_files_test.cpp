@@ -69,6 +69,21 @@ TEST_CASE("log watch: a pod is named when its log has changed, and is too long o
   CHECK(look().empty());
 }
 
+TEST_CASE("log watch: it names a pod whose logs came and went between two looks") {
+  const logs l;
+  l.write("0.log", 1);
+  auto look = watch_logs(l.root, 100);
+  CHECK(look().empty());
+  for (const auto* gone : {"default_p_whole", "default_p_inner/a"}) {
+    fs::create_directories(l.root / gone / "a");
+    fs::remove_all(l.root / gone);
+  }
+  CHECK(look() == std::set<std::string>{"inner", "whole"});
+  fs::rename(l.root, l.root.string() + ".moved");
+  CHECK(look().contains("u1"));
+  fs::rename(l.root.string() + ".moved", l.root);
+}
+
 TEST_CASE("log watch: it finds new pods, also below a root that is new, and after lost events") {
   const logs l;
   fs::remove_all(l.root);
