@@ -290,7 +290,8 @@ void tidy_all_streams(pointer self) {
       if (!v)
         return;
       look_for_gone_kinds(self, *v->of);
-      tidy_indexes(self, v->of);
+      if (!self->state.with.for_leases) // the indexes are shared, and leases must not wait for them
+        tidy_indexes(self, v->of);
     });
   std::vector<std::uint64_t> abandoned;
   for (const auto& [id, st] : self->state.streams)
