@@ -34,7 +34,8 @@ struct watch_opened {
   std::uint64_t stream = 0; // not guessable
 };
 
-/// The next events of a stream, in order; waits for the first up to `heartbeat`.
+/// The next events of a stream, in order; waits for the first up to `heartbeat`, or about twice
+/// that over a link.
 /// Fails with `gone` when the stream is unknown: it lagged, or the server restarted.
 struct next_events {
   std::uint64_t stream = 0;
