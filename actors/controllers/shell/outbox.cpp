@@ -1,9 +1,11 @@
 #include "actors/controllers/shell/outbox.hpp"
 
 #include "actors/client/steady.hpp"
+#include "actors/controllers/shell/dropped_events.hpp"
 #include "actors/kernel/actor.hpp"
 
 #include <algorithm>
+#include <iostream>
 
 namespace troupe::control {
 
@@ -61,10 +63,24 @@ void outbox::flush() {
   }
 }
 
+void outbox::note_dropped() {
+  constexpr duration log_every = 10min;
+  ++dropped_events;
+  auto now = client::steady(self_);
+  if (drop_logged_ && now - *drop_logged_ < log_every)
+    return;
+  drop_logged_ = now;
+  std::cerr << "troupe: " + with_.component + " drops Events, Normal ones first, because "
+                 + std::to_string(events_.size())
+                 + " wait to be written. Its other work goes on; the metric"
+                   " troupe_events_dropped_total counts them\n";
+}
+
 void outbox::record(const emit& e, random_source& random) {
   const bool warns = e.what == emit::kind::warning;
-  if (events_.size() >= with_.waiting_events * (warns ? 2 : 1)
-      || !budget_.admits(e, client::steady(self_)))
+  if (events_.size() >= with_.waiting_events * (warns ? 2 : 1))
+    return note_dropped();
+  if (!budget_.admits(e, client::steady(self_)))
     return;
   events_.push(event_namespace(e),
                {e, book_.note(e, self_->now(), random), kernel::trace::current_cause()});

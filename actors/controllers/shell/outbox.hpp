@@ -69,6 +69,7 @@ private:
   void call(api::request r, cause_id cause, listener then);
   void flush();
   void flush_events();
+  void note_dropped();
 
   kernel::actor_core* self_ = nullptr;
   settings with_;
@@ -79,6 +80,7 @@ private:
   std::size_t events_in_flight_ = 0;
   event_book book_;
   event_budget budget_;
+  std::optional<instant> drop_logged_; // of the steady clock
 };
 
 } // namespace troupe::control

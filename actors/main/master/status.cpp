@@ -1,6 +1,7 @@
 #include "actors/main/master/status.hpp"
 
 #include "actors/controllers/event_ttl/surplus.hpp"
+#include "actors/controllers/shell/dropped_events.hpp"
 #include "actors/kernel/links/names.hpp"
 #include "config/api/object.hpp"
 
@@ -51,7 +52,9 @@ std::string metrics_of(const master_status& now) {
          + gauge("troupe_store_free_bytes", store.free_bytes)
          + gauge("troupe_store_reserve_bytes", store.reserve_bytes)
          + "# TYPE troupe_events_deleted_early_total counter\ntroupe_events_deleted_early_total "
-         + std::to_string(event_ttl::surplus_deleted) + "\n" + renewal::metrics_of(now.certificates);
+         + std::to_string(event_ttl::surplus_deleted) + "\n"
+         + "# TYPE troupe_events_dropped_total counter\ntroupe_events_dropped_total "
+         + std::to_string(control::dropped_events) + "\n" + renewal::metrics_of(now.certificates);
 }
 
 } // namespace troupe::program
