@@ -4,6 +4,7 @@
 #include "actors/kernel/urgency.hpp"
 #include "actors/storage/host.hpp"
 #include "actors/storage/identity.hpp"
+#include "actors/storage/patience.hpp"
 #include "store/machine/command.hpp"
 #include "store/raft/wire.hpp"
 
@@ -157,14 +158,9 @@ leadership leadership_now(host_ptr self) {
   return out;
 }
 
-/// The more objects a new leader must read, the longer a stall that is cheaper than an election.
-std::uint32_t patience(const replica_host& s) {
-  constexpr std::uint64_t objects_per_timeout = 20'000;
-  constexpr duration longest = 1s;
+raft::tick tick_of(const replica_host& s) {
   const auto timeout = s.with.settings.tick * s.with.settings.raft.election_ticks;
-  const auto most = static_cast<std::uint64_t>(std::max<duration::rep>(longest / timeout, 1));
-  const auto objects = s.current ? s.current->count("") : 0;
-  return static_cast<std::uint32_t>(std::min(1 + objects / objects_per_timeout, most));
+  return {patience(s.current ? s.current->count("") : 0, timeout)};
 }
 
 /// A leader's heartbeats go before the writes that wait here. A follower's tick stays behind the
@@ -233,7 +229,7 @@ replica_interface::behavior_type behave(host_ptr self, replica_dependencies with
     [self](const kernel::link_down& m) { connection_lost(self, m.peer); },
     [self](const tick&) {
       next_tick(self);
-      step(self, raft::tick{patience(self->state)});
+      step(self, tick_of(self->state));
       tell_hub(self);
       keep_up(self);
       keep_health(self);

@@ -1,1 +1,1 @@
-troupe_test(unit_actors_storage PCH SOURCES replica_test.cpp hub_test.cpp raw_test.cpp raw_watch_test.cpp members_test.cpp recover_test.cpp health_test.cpp versions_test.cpp open_test.cpp returning_test.cpp rejoining_test.cpp pacing_test.cpp USES tests_cluster store_watch)
+troupe_test(unit_actors_storage PCH SOURCES replica_test.cpp hub_test.cpp raw_test.cpp raw_watch_test.cpp members_test.cpp recover_test.cpp health_test.cpp versions_test.cpp open_test.cpp returning_test.cpp rejoining_test.cpp pacing_test.cpp patience_test.cpp USES tests_cluster store_watch)
