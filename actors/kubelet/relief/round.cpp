@@ -46,6 +46,9 @@ void measure_files(footprint& f, const node_facts& node) {
 } // namespace
 
 void rounds::learn(const std::vector<api::object_ptr>& objects, instant now) {
+  if (!objects.empty() && objects == learnt_)
+    return;
+  learnt_ = objects;
   auto before = std::exchange(pods_, {});
   for (const auto& o : objects) {
     auto one = std::move(before[o->meta.uid]);
@@ -203,10 +206,12 @@ result<void> rounds::evict(instant now, round_outcome& to) {
       continue;
     if (lack && lack->grace < one.grace) // a hard threshold after a soft one
       to.evictions.push_back({uid, "The node ran shorter still.", lack->grace});
-    if (now - *one.evicted < one.grace + victim_leaves_within)
+    if (now - *one.evicted < one.grace + victim_leaves_within) {
       lack.reset(); // what it frees may be enough
-    else if (!one.over)
+    } else if (!one.over) {
       one.evicted.reset(); // its worker may have missed it: it is judged anew
+      learnt_.clear();
+    }
   }
   OR_RETURN(auto all, measure(lack, machine));
   for (const auto& one : all)

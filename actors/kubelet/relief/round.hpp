@@ -58,6 +58,7 @@ private:
   round_settings with_;
   std::map<std::string, tenant> pods_; // by uid
   pressure pressed_;                   // when this round began
+  std::vector<api::object_ptr> learnt_; // what `pods_` was made of
   image_book images_;
   std::optional<instant> images_seen_;
   std::string blamed_; // the directory of the last filler, while the pressure lasts
