@@ -39,22 +39,36 @@ void backlog::note(const resource& of, const api::object_ptr& now, const api::ob
   if (kind == kinds_.end())
     return;
   auto& all = kind->second;
-  if (auto bytes = now ? backlog_bytes(*now) : 0; bytes > 0)
-    all[backlog_group(of, now->meta)] += bytes;
-  if (auto bytes = before ? backlog_bytes(*before) : 0; bytes > 0) {
-    auto group = backlog_group(of, before->meta);
-    if ((all[group] -= bytes) == 0)
-      all.erase(group);
+  if (auto at = now ? all.find(backlog_group(of, now->meta)) : all.end(); at != all.end()) {
+    at->second.bytes += backlog_bytes(*now);
+    ++at->second.members;
+  }
+  if (auto at = before ? all.find(backlog_group(of, before->meta)) : all.end(); at != all.end()) {
+    at->second.bytes -= backlog_bytes(*before);
+    if (--at->second.members == 0)
+      all.erase(at);
   }
 }
 
-std::size_t backlog::held(const cache& known, const resource& of, const std::string& group) {
-  auto [kind, first] = kinds_.try_emplace(of);
-  if (first)
-    for (const auto& o : known.all(of))
-      note(of, o, nullptr);
-  auto found = kind->second.find(group);
-  return found == kind->second.end() ? 0 : found->second;
+std::size_t backlog::held(const cache& known, const resource& of, const std::string& ns,
+                          const std::string& owner) {
+  auto& all = kinds_[of];
+  auto group = of == of::pods ? key_of(ns, owner) : ns;
+  if (auto found = all.find(group); found != all.end())
+    return found->second.bytes;
+  auto members = [&] {
+    if (of != of::pods)
+      return known.in(of, ns);
+    return owner.empty() ? known.orphans(of, ns) : known.owned(of, ns, owner);
+  };
+  sum counted;
+  for (const auto& o : members()) {
+    counted.bytes += backlog_bytes(*o);
+    ++counted.members;
+  }
+  if (counted.members > 0)
+    all.emplace(std::move(group), counted);
+  return counted.bytes;
 }
 
 std::optional<failure> backlog::trim(actions& plan, const cache& known, const std::string& owner) {
@@ -64,16 +78,15 @@ std::optional<failure> backlog::trim(actions& plan, const cache& known, const st
     if (made == nullptr || !made->subresource.empty()
         || (made->of != of::pods && made->of.plural != "persistentvolumeclaims"))
       continue;
-    auto [sum, first] = taken.try_emplace(made->of);
+    auto [bytes, first] = taken.try_emplace(made->of);
     if (first)
-      sum->second =
-        held(known, made->of, made->of == of::pods ? key_of(made->ns, owner) : made->ns);
-    if (sum->second >= most_bytes) {
+      bytes->second = held(known, made->of, made->ns, owner);
+    if (bytes->second >= most_bytes) {
       auto why = backlog_full(made->of);
       plan.cut(i);
       return why;
     }
-    sum->second += std::max(made->body.size(), least_bytes);
+    bytes->second += std::max(made->body.size(), least_bytes);
   }
   return std::nullopt;
 }

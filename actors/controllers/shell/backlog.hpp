@@ -24,10 +24,15 @@ public:
   std::optional<failure> trim(actions& plan, const cache& known, const std::string& owner);
 
 private:
-  using sums = std::map<std::string, std::size_t>; // by "namespace/owner's uid", or by namespace
-  std::size_t held(const cache& known, const resource& of, const std::string& group);
+  struct sum {
+    std::size_t bytes = 0;
+    std::size_t members = 0;
+  };
+  using sums = std::map<std::string, sum>; // by "namespace/owner's uid", or by namespace
+  std::size_t held(const cache& known, const resource& of, const std::string& ns,
+                   const std::string& owner);
 
-  std::map<resource, sums> kinds_; // each from the first question on
+  std::map<resource, sums> kinds_; // each group from the first question on, while it has members
 };
 
 } // namespace troupe::control

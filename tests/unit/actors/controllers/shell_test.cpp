@@ -1,9 +1,11 @@
 #include "actors/controllers/name_space/agenda.hpp"
+#include "actors/controllers/shell/backlog.hpp"
 #include "actors/controllers/shell/cache.hpp"
 #include "actors/controllers/shell/requests.hpp"
 #include "actors/controllers/shell/turns.hpp"
 #include "actors/controllers/shell/work_queue.hpp"
 #include "config/api/views/pod.hpp"
+#include "config/base/effort.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
@@ -242,6 +244,31 @@ TEST_CASE("cache: finds objects by name, namespace, owner and lack of one") {
   c.gone(of::pods, "d", "b", tell);
   CHECK(c.get(of::pods, "d", "b") == nullptr);
   CHECK(c.owned(of::pods, "d", "o").empty());
+}
+
+TEST_CASE("backlog: looks at the pods of one owner, once, and follows their changes") {
+  constexpr auto most = backlog::most_bytes / backlog::least_bytes;
+  cache c{{of::pods}};
+  backlog pending;
+  auto tell = [&](const resource& kind, const api::object_ptr& now, const api::object_ptr& before) {
+    pending.note(kind, now, before);
+  };
+  for (std::size_t i = 0; i < most; ++i)
+    c.put(of::pods, pod("p" + std::to_string(i), 1, "large"), tell);
+  c.put(of::pods, pod("q", 1, "small"), tell);
+  auto has_room = [&](const std::string& owner, std::size_t visits) {
+    actions plan{create{.of = of::pods, .ns = "d", .name = "n", .body = "{}"}};
+    const auto visited = effort::spent.visited;
+    auto refused = pending.trim(plan, c, owner);
+    CHECK(effort::spent.visited - visited == visits);
+    return !refused;
+  };
+  CHECK(has_room("small", 1));
+  CHECK_FALSE(has_room("large", most));
+  c.gone(of::pods, "d", "p0", tell);
+  CHECK(has_room("large", 0));
+  c.put(of::pods, pod("q", 2, "large"), tell);
+  CHECK_FALSE(has_room("large", 0));
 }
 
 struct name_view {
