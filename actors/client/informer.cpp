@@ -14,14 +14,18 @@ struct go_on {
   using local_only = void;
   std::uint64_t round = 0;
 };
-using informer_interface = informer_actor::extend<proto::tell<go_on>>;
+struct index_on {
+  using local_only = void;
+};
+using informer_interface = informer_actor::extend<proto::tell<go_on>, proto::tell<index_on>>;
 
 constexpr duration forget_after = 4 * inform_every; // a subscriber that says nothing is dead
 
 struct subscriber {
   informed_actor who;
-  bool complete = false; // has been told the whole state
-  instant heard{};       // when it last said that it is there
+  bool snapshots = false; // it waits for the indexes
+  bool complete = false;  // has been told the whole state
+  instant heard{};        // when it last said that it is there
 };
 
 struct informer_state {
@@ -30,9 +34,12 @@ struct informer_state {
   snapshot objects; // indexed from when a subscriber asks for snapshots
   std::uint64_t serial = 0;
   std::vector<subscriber> subscribers;
-  std::vector<api::event> initial; // while the whole state is coming in
-  revision seen{};                 // 0: nothing yet
-  bool whole = false;              // `objects` is a whole state
+  snapshot coming;        // while the whole state is coming in
+  snapshot::objects held; // of those, what stays parsed for subscribers without snapshots
+  revision seen{};        // 0: nothing yet
+  bool whole = false;     // `objects` is a whole state
+  bool indexes = false;   // somebody has asked for snapshots
+  bool indexing = false;  // index_on is on its way
   bool listing = false;
   std::size_t server = 0;
   std::uint64_t stream = 0;
@@ -44,8 +51,8 @@ using pointer = kernel::self_ptr<informer_interface, informer_state>;
 void open(pointer self);
 void pull(pointer self, std::uint64_t round);
 
-void build_indexes(informer_state& s) {
-  s.objects.index(s.with.what.group.empty() && s.with.what.resource == "pods");
+bool is_of_pods(const informer_state& s) {
+  return s.with.what.group.empty() && s.with.what.resource == "pods";
 }
 
 informed news_of(pointer self, std::vector<api::event> events, bool whole,
@@ -62,25 +69,40 @@ informed news_of(pointer self, std::vector<api::event> events, bool whole,
   return {std::make_shared<const informed::news>(std::move(out))};
 }
 
-informed whole_state(pointer self) {
+/// Who takes snapshots finds a large state there alone: as events, all of it would be parsed at once.
+informed whole_state(pointer self, bool snapshots) {
+  const auto& objects = self->state.objects;
   std::vector<api::event> all;
-  for (auto& o : self->state.objects.all())
-    all.push_back({.what = api::event::kind::added, .of = std::move(o), .why = {}});
+  if (!snapshots || objects.size() <= snapshot::slice)
+    for (auto& o : objects.all())
+      all.push_back({.what = api::event::kind::added, .of = std::move(o), .why = {}});
   return news_of(self, std::move(all), true);
 }
 
 void tell_all(pointer self, const informed& news) {
-  for (auto& who : self->state.subscribers) {
-    if (!who.complete && !news.what->whole)
+  for (const auto& who : self->state.subscribers)
+    if (who.complete)
+      self->tell(who.who, news);
+}
+
+/// Indexes one more slice if that is due, and tells the whole state to all who can have it now.
+void serve_newcomers(pointer self) {
+  auto& s = self->state;
+  if (s.indexes && !s.indexing && !s.objects.index_slice(is_of_pods(s))) {
+    s.indexing = true;
+    self->after(1ms, index_on{});
+  }
+  informed plain;
+  informed indexed;
+  for (auto& who : s.subscribers) {
+    if (who.complete || !s.whole || (who.snapshots && !s.objects.indexed()))
       continue;
+    auto& news = who.snapshots ? indexed : plain;
+    if (!news.what)
+      news = whole_state(self, who.snapshots);
     who.complete = true;
     self->tell(who.who, news);
   }
-}
-
-void tell_whole(pointer self, subscriber& who) {
-  who.complete = true;
-  self->tell(who.who, whole_state(self));
 }
 
 void retry(pointer self) {
@@ -101,16 +123,19 @@ void finish_listing(pointer self) {
   auto& s = self->state;
   s.listing = false;
   s.whole = true;
-  const bool indexed = std::exchange(s.objects, {}).indexed();
-  auto listed = std::exchange(s.initial, {});
-  for (auto& e : listed) {
-    e.of = with_views(std::move(e.of)); // held, so that it stays parsed until all are told
-    s.objects.put(e.of, true);
-  }
-  if (indexed)
-    build_indexes(s);
+  s.objects = std::exchange(s.coming, {});
   ++s.serial;
-  tell_all(self, whole_state(self));
+  for (auto& who : s.subscribers)
+    who.complete = false;
+  serve_newcomers(self);
+  s.held = snapshot::objects{};
+}
+
+void take_listed(informer_state& s, api::object_ptr listed) {
+  auto o = with_views(std::move(listed));
+  s.coming.put(o, true);
+  if (!std::ranges::all_of(s.subscribers, &subscriber::snapshots))
+    s.held.push_back(std::move(o));
 }
 
 /// False: the watch ended with an error.
@@ -135,7 +160,7 @@ bool take(pointer self, const events& news) {
       if (auto before = s.objects.erase(e.of->meta.ns, e.of->meta.name))
         changes.push_back({nullptr, std::move(before)});
     } else if (s.listing) {
-      s.initial.push_back(std::move(e));
+      take_listed(s, std::move(e.of));
       continue;
     } else {
       e.of = with_views(std::move(e.of));
@@ -177,7 +202,10 @@ void open(pointer self) {
   what.verb = api::verb::watch;
   what.options.bookmarks = true;
   s.listing = s.seen == revision{};
-  s.initial.clear();
+  s.held.clear();
+  s.coming = {};
+  if (s.indexes)
+    s.coming.index(is_of_pods(s));
   if (s.listing) {
     what.options.initial_events = true;
     what.options.match = api::version_match::not_older_than;
@@ -211,10 +239,9 @@ void add(pointer self, const inform& m) {
     known->complete = false; // it restarted and knows nothing
   }
   known->heard = steady(self);
-  if (m.snapshots)
-    build_indexes(s);
-  if (!known->complete && s.whole)
-    tell_whole(self, *known);
+  known->snapshots = m.snapshots;
+  s.indexes = s.indexes || m.snapshots;
+  serve_newcomers(self);
   std::erase_if(s.subscribers,
                 [&](const subscriber& x) { return steady(self) - x.heard > forget_after; });
 }
@@ -227,6 +254,10 @@ informer_interface::behavior_type behave(pointer self, informer_settings with) {
     [self](const go_on& m) {
       if (m.round == self->state.round)
         open(self);
+    },
+    [self](const index_on&) {
+      self->state.indexing = false;
+      serve_newcomers(self);
     },
   };
 }

@@ -22,13 +22,59 @@ std::string_view controller_of(const api::object& o) {
 } // namespace
 
 void snapshot::index(bool pods) {
-  if (std::exchange(indexed_, true))
-    return;
+  while (!index_slice(pods)) {
+  }
+}
+
+bool snapshot::index_slice(bool pods) {
+  if (indexed_)
+    return true;
   pods_ = pods;
-  objects_.each({}, [&](const entry& e) {
+  std::size_t filed = 0;
+  objects_.each(std::exchange(unfiled_, {}), [&](const entry& e) {
+    if (filed == slice) {
+      unfiled_ = *e.name;
+      return false;
+    }
+    ++filed;
     refile(e.name, nullptr, e.object->get().get());
     return true;
   });
+  effort::visited(filed);
+  indexed_ = unfiled_.empty();
+  return indexed_;
+}
+
+std::optional<std::string> snapshot::compare_slice(const snapshot& old, std::string_view from,
+                                                   const difference& tell) const {
+  auto ahead = [from](const snapshot& in) { // one more than a slice can take, and a null
+    std::vector<const entry*> out;
+    in.objects_.each(from, [&](const entry& e) {
+      out.push_back(&e);
+      return out.size() <= slice;
+    });
+    out.push_back(nullptr);
+    return out;
+  };
+  const auto ours = ahead(*this);
+  const auto theirs = ahead(old);
+  for (std::size_t done = 0, i = 0, k = 0; ours[i] != nullptr || theirs[k] != nullptr; ++done) {
+    const bool is = ours[i] != nullptr && (theirs[k] == nullptr || *ours[i]->name <= *theirs[k]->name);
+    const bool was = !is || (theirs[k] != nullptr && *ours[i]->name == *theirs[k]->name);
+    if (done == slice)
+      return *(is ? ours[i] : theirs[k])->name;
+    effort::visited();
+    auto* kept_now = is ? ours[i++]->object.get() : nullptr;
+    auto* kept_before = was ? theirs[k++]->object.get() : nullptr;
+    if (kept_now == kept_before)
+      continue;
+    auto now = is ? kept_now->get() : nullptr;
+    auto before = was ? kept_before->get() : nullptr;
+    if (!now || !before || now->meta.version != before->meta.version
+        || now->meta.uid != before->meta.uid)
+      tell(now, before);
+  }
+  return std::nullopt;
 }
 
 std::vector<std::string> snapshot::keys_of(filing in, const api::object* o) const {
@@ -42,8 +88,6 @@ std::vector<std::string> snapshot::keys_of(filing in, const api::object* o) cons
 }
 
 void snapshot::refile(const name_ptr& name, const api::object* before, const api::object* now) {
-  if (!indexed_)
-    return;
   const bool same_head = before != nullptr && now != nullptr
                          && controller_of(*before) == controller_of(*now)
                          && before->meta.labels == now->meta.labels;
@@ -78,7 +122,8 @@ api::object_ptr snapshot::put(const api::object_ptr& o, bool packable) {
   auto name = found != nullptr ? found->name : std::make_shared<const std::string>(std::move(key));
   auto was = found != nullptr ? found->object->get() : nullptr;
   objects_.put({name, std::make_shared<shelved>(o, packable)});
-  refile(name, was.get(), o.get());
+  if (is_filed(*name))
+    refile(name, was.get(), o.get());
   return was;
 }
 
@@ -89,7 +134,8 @@ api::object_ptr snapshot::erase(std::string_view ns, std::string_view name) {
   auto key = found->name;
   auto was = found->object->get();
   objects_.erase(*key);
-  refile(key, was.get(), nullptr);
+  if (is_filed(*key))
+    refile(key, was.get(), nullptr);
   return was;
 }
 

@@ -6,6 +6,7 @@
 #include "config/base/persistent_set.hpp"
 
 #include <array>
+#include <functional>
 
 namespace troupe::client {
 
@@ -15,11 +16,23 @@ class shelved; // shelf.hpp
 class snapshot {
 public:
   using objects = std::vector<api::object_ptr>;
+  /// So many objects are indexed or compared in one message.
+  static constexpr std::size_t slice = 1024;
 
   /// Builds the indexes, which the functions marked "indexed" need, and keeps them from now on.
   /// All kinds are indexed by owner; `pods` also by node and label.
   void index(bool pods);
+  /// The same for one more slice. True: all are indexed. Objects may change between the calls.
+  bool index_slice(bool pods);
   [[nodiscard]] bool indexed() const { return indexed_; }
+  [[nodiscard]] std::size_t size() const { return objects_.size(); }
+
+  /// Null `now`: it is gone; null `before`: it is new.
+  using difference = std::function<void(const api::object_ptr& now, const api::object_ptr& before)>;
+  /// Tells how one slice of names differs from `old`. Answers `from` for the next; nothing: that was
+  /// the last. The first is from "". An object that both share is not parsed.
+  [[nodiscard]] std::optional<std::string> compare_slice(const snapshot& old, std::string_view from,
+                                                         const difference& tell) const;
 
   /// Adds or replaces an object. Answers the one that it replaces; null: none. `packable`: `o` was
   /// parsed from its body, so that only its bytes need be kept while nobody uses it.
@@ -58,6 +71,7 @@ private:
   enum filing : std::uint8_t { by_owner, by_node, owned_by_label, orphans_by_label, filings };
 
   [[nodiscard]] std::vector<std::string> keys_of(filing in, const api::object* o) const;
+  [[nodiscard]] bool is_filed(const std::string& name) const { return indexed_ || name < unfiled_; }
   void refile(const name_ptr& name, const api::object* before, const api::object* now);
   [[nodiscard]] objects starting_with(std::string_view prefix) const;
   void add_members(filing in, std::string_view key, objects& to) const;
@@ -67,6 +81,7 @@ private:
 
   persistent_set<entry, by_name> objects_;
   std::array<groups, filings> indexes_;
+  std::string unfiled_; // the first name that index_slice() has not reached
   bool indexed_ = false;
   bool pods_ = false;
 };

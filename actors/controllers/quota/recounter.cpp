@@ -33,13 +33,13 @@ api::object_ptr quota_at(pointer self, const quota_name& q) {
   return found == self->state.objects.end() ? nullptr : found->second;
 }
 
-/// Everything only while there are quotas.
+/// Everything only while there are quotas. Asking for snapshots spares it whole states as events.
 void subscribe(pointer self) {
   auto& s = self->state;
   s.subscribed = client::steady(self);
   for (const auto& [of, informer] : s.with.informers)
     if (of == quotas || s.due.any())
-      self->tell(informer, client::inform{self, s.told[key_of(of.group, of.plural)]});
+      self->tell(informer, client::inform{self, s.told[key_of(of.group, of.plural)], of != quotas});
 }
 
 void learn_quotas(pointer self, const client::informed::news& news) {

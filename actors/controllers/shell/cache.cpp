@@ -59,15 +59,24 @@ bool cache::adopt(const resource& of, const client::snapshot_step& step, bool wh
     return true;
   }
   // The first snapshot, one after a new list, or one after a message that never came.
-  for (const auto& before : old.all())
-    if (!step.after.get(before->meta.ns, before->meta.name))
-      changed(of, k, nullptr, before, tell);
   note_told(k);
-  for (const auto& now : step.after.all())
-    if (auto before = old.get(now->meta.ns, now->meta.name);
-        !before || before->meta.version != now->meta.version || before->meta.uid != now->meta.uid)
-      changed(of, k, now, before, tell);
+  comparing_ = comparison{.of = of, .old = std::move(old), .from = {}};
+  catch_up(tell);
   return true;
+}
+
+void cache::catch_up(const change& tell) {
+  if (!comparing_)
+    return;
+  auto& at = *comparing_;
+  auto& k = kinds_.at(at.of);
+  auto next = k.objects.compare_slice(at.old, at.from, [&](const auto& now, const auto& before) {
+    changed(at.of, k, now, before, tell);
+  });
+  if (next)
+    at.from = std::move(*next);
+  else
+    comparing_.reset();
 }
 
 void cache::put(const resource& of, const api::object_ptr& o, const change& tell) {

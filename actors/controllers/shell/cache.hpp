@@ -24,8 +24,13 @@ public:
                                     const api::object_ptr& before)>;
 
   /// Takes over an informer's snapshot, then tells what differs from the one before. False: it did
-  /// nothing, since this kind was changed by hand and the news is not `whole`.
+  /// nothing, since this kind was changed by hand and the news is not `whole`. Where the two
+  /// snapshots have to be compared, it tells of the first slice only.
   bool adopt(const resource& of, const client::snapshot_step& step, bool whole, const change& tell);
+  /// Slices are left to tell. Until they are told, no kind may be adopted, changed or dropped.
+  bool behind() const { return comparing_.has_value(); }
+  /// Tells of the next slice.
+  void catch_up(const change& tell);
 
   // Changes by hand, for news without a snapshot: replay, aggregated APIs, the debugger, tests.
   /// All objects of a kind; those that are missing are gone.
@@ -37,8 +42,8 @@ public:
   void add(const resource& of);
   void drop(const resource& of, const change& tell);
 
-  /// Every kind was told of at least once.
-  bool complete() const { return untold_ == 0; }
+  /// Every kind was told of at least once, and no slice is left.
+  bool complete() const { return untold_ == 0 && !behind(); }
   bool reads(const resource& of) const { return kinds_.contains(of); }
 
   /// Null when there is none.
@@ -134,6 +139,12 @@ private:
     mutable api::selector_index<std::string> selectors;
   };
 
+  struct comparison {
+    resource of;
+    client::snapshot old;
+    std::string from;
+  };
+
   const client::snapshot& held(const resource& of) const;
   std::shared_ptr<const void> view_by(const resource& of, const api::object_ptr& o,
                                       client::view_reader read) const;
@@ -143,6 +154,7 @@ private:
   void file_selector(const resource& of, const kind& k, const api::object_ptr& o) const;
 
   std::map<resource, kind> kinds_;
+  std::optional<comparison> comparing_;
   std::size_t untold_ = 0;
   const api::object* at_hand_ = nullptr; // being told of; the snapshot may have a later version
   mutable std::vector<fault> faults_;

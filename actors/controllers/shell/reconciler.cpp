@@ -29,6 +29,9 @@ void arm(pointer self) {
   // What waits for room goes on when a performance ends.
   if (auto next = s.queue.next_at(); next && s.known.complete())
     at = std::min(at, std::max(*next, now + 1ms));
+  // One slice for each wake-up: controllers keep pace with each other, and share what they parse.
+  if (!s.unread.empty())
+    at = now + 1ms;
   if (s.armed && *s.armed <= at) // also one that is due: it waits in the mailbox
     return;
   s.armed = at;
@@ -175,6 +178,8 @@ void learn_of_quotas(pointer self, const client::informed::news& news) {
 
 void apply_events(cache& known, const resource& of, const client::informed::news& news,
                   const cache::change& tell) {
+  if (news.whole && news.step && news.events.empty())
+    return known.whole(of, news.step->after.all(), tell);
   std::vector<api::object_ptr> all;
   for (const auto& e : news.events)
     if (news.whole)
@@ -192,14 +197,17 @@ void plan_later(pointer self) {
     self->tell(reconciler_actor{self}, plan_on{});
 }
 
-void learn(pointer self, const client::informed::news& news) {
-  auto& s = self->state;
-  if (news.group == resource_quotas.group && news.resource == resource_quotas.plural)
-    learn_of_quotas(self, news);
-  auto of = std::find_if(s.with.what.reads.begin(), s.with.what.reads.end(), [&](const auto& r) {
+const resource* kind_told_of(const reconciler_state& s, const client::informed::news& news) {
+  auto of = std::ranges::find_if(s.with.what.reads, [&](const auto& r) {
     return r.group == news.group && r.plural == news.resource;
   });
-  if (of == s.with.what.reads.end())
+  return of == s.with.what.reads.end() ? nullptr : &*of;
+}
+
+/// Takes in the news, or its next slice.
+void take_in(reconciler_state& s, const client::informed::news& news) {
+  const auto* of = kind_told_of(s, news);
+  if (of == nullptr)
     return;
   keys concerned;
   const cache::change tell = [&](const resource& r, const api::object_ptr& now,
@@ -218,15 +226,45 @@ void learn(pointer self, const client::informed::news& news) {
       note_cause(s.causes[key], now ? now->cause : cause_id{});
     concerned.merge(its);
   };
-  if (!news.step || s.with.what.one_by_one || !s.known.adopt(*of, *news.step, news.whole, tell))
+  if (s.known.behind()) {
+    s.pending = {}; // what it has counted in the cache includes the slices to come
+    s.known.catch_up(tell);
+  } else if (!news.step || s.with.what.one_by_one
+             || !s.known.adopt(*of, *news.step, news.whole, tell)) {
     apply_events(s.known, *of, news, tell);
-  s.told[*of] = news.upto;
-  for (const auto& key : s.awaited.seen(*of, news.upto))
-    s.queue.unpark(key);
+  }
+  if (!s.known.behind())
+    for (const auto& key : s.awaited.seen(*of, news.upto))
+      s.queue.unpark(key);
   for (const auto& key : concerned) {
     s.queue.add(key);
     note_cause(s.causes[key]);
   }
+}
+
+/// Until nothing is unread, or the cache is behind.
+void read_on(reconciler_state& s) {
+  for (; !s.unread.empty(); s.unread.pop_front()) {
+    take_in(s, *s.unread.front().what);
+    if (s.known.behind())
+      return;
+  }
+}
+
+void learn(pointer self, const client::informed& m) {
+  auto& s = self->state;
+  const auto& news = *m.what;
+  if (news.group == resource_quotas.group && news.resource == resource_quotas.plural)
+    learn_of_quotas(self, news);
+  const auto* of = kind_told_of(s, news);
+  if (of == nullptr)
+    return;
+  s.told[*of] = news.upto;
+  s.unread.push_back(m);
+  if (!s.known.behind())
+    read_on(s);
+  if (s.known.behind())
+    return arm(self);
   // All news that wait are taken in before anything is planned: a slow plan makes larger batches.
   if (s.queue.ready() > 0 && !self->mailbox().empty())
     plan_later(self);
@@ -267,7 +305,9 @@ void follow_kinds(pointer self) {
 void look(pointer self) {
   auto& s = self->state;
   auto now = steady(self);
-  follow_kinds(self);
+  read_on(s);
+  if (!s.known.behind())
+    follow_kinds(self);
   if (now - s.subscribed >= client::inform_every)
     subscribe(self);
   if (s.with.what.tick && s.known.complete() && now - s.ticked >= s.with.what.every) {
@@ -310,7 +350,7 @@ reconciler_actor::behavior_type behave(pointer self, reconciler_settings with) {
   subscribe(self);
   arm(self);
   return {
-    [self](const client::informed& m) { learn(self, *m.what); },
+    [self](const client::informed& m) { learn(self, m); },
     [self](const look_again& m) {
       if (self->state.armed != m.due)
         return; // an earlier one was armed since, and arms the next

@@ -11,6 +11,8 @@
 #include "actors/controllers/shell/work_queue.hpp"
 #include "actors/kernel/actor.hpp"
 
+#include <deque>
+
 namespace troupe::control::reconciling {
 
 struct reconciler_state {
@@ -23,7 +25,8 @@ struct reconciler_state {
   backlog pending;
   aside_book aside; // objects by uid; keys, after a "/", whose plan threw
   random_source random;
-  std::map<resource, revision> told;
+  std::map<resource, revision> told;   // also by news that is unread
+  std::deque<client::informed> unread; // the cache is behind with the first, or it is next
   std::map<std::string, failure> trouble;              // by key
   std::map<std::string, std::vector<cause_id>> causes; // by key: the last that made it due
   std::set<std::string> confirmed; // keys whose creations may be trusted to count right

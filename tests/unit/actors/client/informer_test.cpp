@@ -1,6 +1,7 @@
 #include "actors/client/informer.hpp"
 #include "actors/client/kept_views.hpp"
 #include "actors/client/snapshot.hpp"
+#include "config/base/effort.hpp"
 #include "config/base/random.hpp"
 #include "tests/support/deterministic.hpp"
 
@@ -196,6 +197,72 @@ TEST_CASE("informer: its snapshots never change, and a version is read once for 
   for (const auto& o : {after.after.get("", "a"), first->back().what->events[0].of})
     CHECK(view_of(o, read_as<counted_view>).view != nullptr);
   CHECK(counted_view::reads == 1);
+}
+
+TEST_CASE("informer: indexes a large state in slices while it changes, and hands it over as it is") {
+  constexpr auto count = 3 * snapshot::slice + 1;
+  setting s;
+  auto [plain, first] = s.hear("plain");
+  events all;
+  for (std::size_t i = 0; i < count; ++i)
+    all.list.push_back(event(kind::added, "p" + std::to_string(i), 1));
+  all.list.push_back(event(kind::bookmark, "", 7));
+  s.first->push(std::move(all));
+  s.time.settle();
+  CHECK(first->back().what->events.size() == count);
+
+  auto [who, heard] = s.time.listener<informed_actor, informed>("controller");
+  const auto visited = effort::spent.visited;
+  s.time.tell(s.informer, inform{who, {}, true});
+  s.time.tell(s.informer, inform{who, {}, true});
+  s.time.settle();
+  CHECK(effort::spent.visited - visited == snapshot::slice);
+  // On both sides of where the indexes end.
+  s.first->push({.list = {event(kind::deleted, "p0", 8), event(kind::deleted, "p999", 9),
+                          event(kind::added, "a", 10), event(kind::added, "z", 11),
+                          event(kind::modified, "p998", 12)}});
+  s.time.settle();
+  CHECK(first->size() == 2);
+  CHECK(heard->empty());
+  s.time.advance(1s);
+  REQUIRE(heard->size() == 1);
+  const auto& news = *heard->back().what;
+  CHECK((news.whole && news.events.empty() && news.upto == revision{12}));
+  CHECK(news.step->after.size() == count);
+  CHECK(news.step->after.owned("", "") == news.step->after.all());
+}
+
+TEST_CASE("snapshot: the slices of a comparison tell each difference once") {
+  random_source random{1};
+  snapshot old;
+  for (std::size_t i = 0; i < 3 * snapshot::slice; i += 2)
+    old.put(event(kind::added, std::to_string(i), 1).of);
+  auto fresh = old;
+  std::map<std::string, std::pair<bool, bool>> expected; // is there, was there
+  for (std::size_t i = 0; i < 3 * snapshot::slice; ++i) {
+    auto name = std::to_string(i);
+    const bool was = i % 2 == 0;
+    if (auto how = random() % 4; how == 0) {
+      fresh.put(event(kind::added, name, 2).of);
+      expected[name] = {true, was};
+    } else if (how == 1 && was) {
+      fresh.erase("", name);
+      expected[name] = {false, true};
+    } else if (how == 2 && was) {
+      fresh.put(event(kind::added, name, 1).of); // listed again
+    }
+  }
+  decltype(expected) told;
+  auto tell = [&](const api::object_ptr& now, const api::object_ptr& before) {
+    REQUIRE(told.try_emplace((now ? now : before)->meta.name, now != nullptr, before != nullptr)
+              .second);
+  };
+  for (std::optional<std::string> from = ""; from;) {
+    const auto visited = effort::spent.visited;
+    from = fresh.compare_slice(old, *from, tell);
+    CHECK(effort::spent.visited - visited <= snapshot::slice);
+  }
+  CHECK(told == expected);
 }
 
 TEST_CASE("snapshot: each index finds what a scan finds") {

@@ -1,5 +1,8 @@
 #include "actors/controllers/registrations.hpp"
+#include "actors/controllers/shell/dropped_events.hpp"
+#include "actors/controllers/shell/outbox.hpp"
 #include "actors/controllers/shell/reconciler.hpp"
+#include "actors/kernel/actor.hpp"
 #include "config/api/views/pod.hpp"
 #include "tests/unit/actors/controllers/world_api.hpp"
 
@@ -65,6 +68,77 @@ TEST_CASE("reconciler: makes exactly what was asked for, however late the inform
     CHECK(most == 30);
     CHECK(s.state->world.tree(of::replica_sets, "d", "web")["status"]["replicas"] == 30);
   }
+}
+
+TEST_CASE("reconciler: takes in a large state in slices, then the later news, and only then plans") {
+  constexpr auto count = 3 * client::snapshot::slice + 1;
+  auto named = [](const std::string& name) {
+    auto o = std::make_shared<api::object>();
+    o->meta = {.name = name, .ns = "d"};
+    o->body = share("{}");
+    return o;
+  };
+  client::snapshot_step step;
+  step.after.index(true);
+  auto news = [&](bool whole) {
+    ++step.serial;
+    return client::informed{std::make_shared<const client::informed::news>(
+      client::informed::news{.resource = "pods",
+                             .whole = whole,
+                             .upto = revision{step.serial},
+                             .step = std::make_shared<const client::snapshot_step>(step)})};
+  };
+  std::vector<std::string> shown;
+  std::vector<std::size_t> planned; // how many were shown by then
+  registration counts;
+  counts.name = "counts";
+  counts.reads = {of::pods};
+  counts.concerns = [&](const cache&, const resource&, const api::object_ptr& now,
+                        const api::object_ptr&, keys& due) {
+    shown.push_back(now->meta.name);
+    due.insert("all");
+  };
+  counts.plan = [&](const cache&, const std::string&, const moment&) {
+    planned.push_back(shown.size());
+    return actions{};
+  };
+  setting s{{}};
+  s.informers.clear();
+  auto reconciler = s.start(counts);
+  for (std::size_t i = 0; i < count; ++i)
+    step.after.put(named("p" + std::to_string(i)));
+  s.time.tell(reconciler, news(true));
+  auto late = named("late");
+  step.changes = {{late, step.after.put(late)}};
+  s.time.tell(reconciler, news(false));
+  step.changes.clear();
+  s.time.tell(reconciler, news(true)); // the same again
+  s.time.settle();
+  CHECK(shown.size() == client::snapshot::slice);
+  s.time.advance(100ms);
+  CHECK(planned == std::vector{count + 1});
+  CHECK(shown.back() == "late");
+}
+
+TEST_CASE("outbox: counts the Events for which it has no room, and Warnings have more") {
+  deterministic time;
+  const auto before = dropped_events.load();
+  using self_ptr = kernel::self_ptr<client::informed_actor, kernel::stateless>;
+  auto overloaded = kernel::spawn<client::informed_actor, kernel::stateless>(
+    time.at("overloaded"), [](self_ptr self) { // without a fence it writes none
+      outbox out;
+      out.open(*self, {.api = {}, .user = {}, .component = "test", .waiting_events = 2});
+      random_source random{1};
+      emit e{.about = {}, .api_version = {}, .object_kind = {}, .reason = "Made", .message = {}};
+      for (int i = 0; i < 8; ++i) {
+        e.what = i < 5 ? emit::kind::normal : emit::kind::warning;
+        out.record(e, random);
+      }
+      return client::informed_actor::behavior_type{[](const client::informed&) {}};
+    });
+  time.tell(overloaded, client::informed{std::make_shared<const client::informed::news>()});
+  time.settle();
+  CHECK(dropped_events.load() - before == 3 + 1);
 }
 
 TEST_CASE("reconciler: a second leader's controller with an old cache counts before it creates") {
