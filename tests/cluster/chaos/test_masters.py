@@ -3,6 +3,7 @@ import os
 import re
 import shutil
 import signal
+import subprocess
 import time
 from typing import Any
 
@@ -66,6 +67,21 @@ def test_all_masters(cluster: Cluster) -> None:
     with ChaosRun(cluster, "all-masters", "--for", "3s", "--majority") as run:
         outcome = held(run)
     assert {f"{name} is started again" for name in MASTERS} <= set(texts(outcome, "restart"))
+
+
+@pytest.mark.long
+def test_masters_that_die_without_closing_their_connections(cluster: Cluster) -> None:
+    """As after a power cut: the watches are half open until a keepalive probe meets the next process."""
+    addresses = ", ".join(row["address"].split(":")[0] for row in cluster.status()["masters"])
+    with ChaosRun(cluster, "all-masters", "--for", "3s", "--majority") as run:
+        run.wait_for("faults begin")
+        subprocess.run(["nft", "table ip farewells { chain in { type filter hook input priority 0; "
+                        f"ip saddr {{ {addresses} }} tcp flags & (fin | rst) != 0 drop; }}; }}"], check=True)
+        try:
+            run.wait_for("heal")
+        finally:
+            subprocess.run(["nft", "delete table ip farewells"], check=True)
+        held(run)
 
 
 def test_store(cluster: Cluster) -> None:

@@ -37,8 +37,9 @@ public:
 
 private:
   static constexpr duration retry = 200ms;
-  /// At the end a watch has so long to show what its master lists.
-  static constexpr duration catch_up = 20s;
+  /// At the end a watch has so long to show what its master lists. The last packet of a master that
+  /// died may be lost; then only TCP's keepalive ends the stream, after 30 s (io::tune).
+  static constexpr duration catch_up = 45s;
 
   struct watch {
     std::shared_ptr<void> stream;
