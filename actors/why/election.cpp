@@ -17,7 +17,7 @@ struct loss {
 
 constexpr std::array losses{
   loss{"election.handed_over", "election-handed-over", " handed the leadership over",
-       "nothing, if it was stopped or removed on purpose; a leader with a full disk does so too"},
+       "nothing, if it was stopped or removed on purpose; else see whether its disk is full or stalls"},
   loss{"election.link_lost", "election-link-lost",
        " could not be reached any more: its process ended, or the connection broke",
        "its log says why it ended; `troupe status` whether it runs again"},

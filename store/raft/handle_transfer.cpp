@@ -1,6 +1,8 @@
 // Leadership transfer (thesis 3.10).
 #include "store/raft/core.hpp"
 
+#include <algorithm>
+
 namespace troupe::raft {
 
 void core::on(const transfer_leadership& t, effects& out) {
@@ -37,15 +39,15 @@ member_id core::best_successor() const {
 
 // A leader whose disk stalls commits by the others' writes but applies nothing, so nobody who wrote
 // through it gets an answer. It hands over to a voter that has written what it could not: where all
-// disks stall (they may be one) there is none, and quarrelling would make it worse.
+// disks stall (they may be one) there is none, and quarrelling would make it worse. A busy disk
+// takes some tenths of a second now and then, which must not cost a term. Called at each heartbeat.
 void core::escape_stall(leader& l, effects& out) {
-  if (!disk_stalls() || l.transfer_to != nobody)
-    return;
+  constexpr std::uint32_t timeouts_outrun = 5;
   auto next = best_successor();
-  if (next == nobody)
-    return;
-  const auto& p = l.peers.at(next);
-  if (p.active && p.match > durable_)
+  auto ahead = next != nobody && l.peers.at(next).match > durable_;
+  l.outrun = ahead ? std::min(l.outrun + options_.heartbeat_ticks, write_age_) : 0;
+  if (l.outrun >= timeouts_outrun * options_.election_ticks && disk_stalls()
+      && l.transfer_to == nobody && l.peers.at(next).active)
     on(transfer_leadership{next}, out);
 }
 

@@ -35,6 +35,7 @@ struct leader {
   log_index first{}; // its term's first entry
   std::uint64_t uncommitted_bytes = 0;
   member_id transfer_to{};         // nobody: no transfer
+  std::uint32_t outrun = 0;        // ticks that its disk has stalled while a voter's was ahead
   read_round round{};              // the last one begun
   log_index round_index{};         // commit index when it began
   std::vector<pending_read> asked; // answered when `round` is
