@@ -118,9 +118,9 @@ void print(const json& all) {
             << "MEMORY (PSS)\n";
   std::string alarms;
   auto line = [](const json& row, const std::string& role) {
-    std::cout << std::setw(12) << row.value("name", "") << std::setw(10) << role << std::setw(7)
+    std::cout << std::setw(12) << row.value("name", "") + " " << std::setw(10) << role << std::setw(7)
               << (row.value("ready", false) ? "yes" : "no") << std::setw(16)
-              << row.value("address", "") << std::setw(9)
+              << row.value("address", "") + " " << std::setw(9)
               << (row.value("pid", 0) < 0 ? "-" : row.at("pid").dump()) << std::setw(10)
               << row.value("restarts", 0) << mebibytes(row) << "\n";
   };
@@ -135,7 +135,6 @@ void print(const json& all) {
     line(n, "node");
     alarms += problems_of(n, "node");
   }
-  alarms += behind_lines(all.at("behind"));
   if (!alarms.empty())
     std::cout << "\n" << alarms;
   std::cout << "\n"
@@ -146,11 +145,14 @@ void print(const json& all) {
   auto figure = [](const json& a, const char* key) { // earlier releases tell fewer
     return a.contains(key) ? a.at(key).dump() : "-";
   };
+  auto path = [](const json& a) { return a.value("path", "").empty() ? "/" : a.value("path", ""); };
   for (const auto& a : all.at("actors"))
-    std::cout << std::setw(12) << a.value("process", "") << std::setw(40) << a.value("path", "")
+    std::cout << std::setw(12) << a.value("process", "") + " " << std::setw(40) << path(a) + " "
               << std::setw(10) << a.value("restarts", 0) << std::setw(9) << a.value("mailbox", 0)
               << std::setw(11) << figure(a, "messages") << std::setw(11) << figure(a, "behind_ms")
               << std::setw(12) << figure(a, "visited") << figure(a, "parsed_bytes") << "\n";
+  if (auto late = behind_lines(all.at("behind")); !late.empty()) // last: the table may be long
+    std::cout << "\n" << late;
 }
 
 result<int> run_status(const common_options& common, bool as_json) {

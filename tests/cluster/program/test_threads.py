@@ -22,5 +22,6 @@ def test_status_says_how_far_each_actor_is_behind(cluster):
     assert all(a[key] >= 0 for a in status["actors"] for key in ("mailbox", "behind_ms", "visited", "parsed_bytes"))
     late = [a for a in status["actors"] if a["behind_ms"] >= 250]
     assert status["behind"] == sorted(late, key=lambda a: -a["behind_ms"])
-    heading = next(line for line in cluster.troupe("status").splitlines() if line.startswith("PROCESS"))
+    heading, *rows = ("PROCESS" + cluster.troupe("status").split("\nPROCESS")[1].split("\n\n")[0]).splitlines()
+    assert max(len(row.split()[1]) for row in rows) >= 40 and {len(row.split()) for row in rows} == {8}
     assert heading.split() == "PROCESS ACTOR RESTARTS MAILBOX MESSAGES BEHIND ms VISITED PARSED BYTES".split()
