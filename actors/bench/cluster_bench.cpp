@@ -31,8 +31,12 @@ std::vector<stage> stages() {
 
 std::string progress_of(const row& r, duration all_in_all) {
   std::ostringstream out;
-  out << std::fixed << std::setprecision(1) << "  " << r.name << ": " << r.ops_per_s
-      << " /s, median " << r.p50_ms << " ms, " << (r.pss_bytes >> 20) << " MiB"
+  out << std::fixed << std::setprecision(1) << "  " << r.name << ": ";
+  if (r.judged_by == headline::rate)
+    out << r.ops_per_s << " /s, ";
+  if (r.judged_by == headline::delay)
+    out << r.p50_ms << " ms, ";
+  out << (r.pss_bytes >> 20) << " MiB"
       << (r.cut_off > 0 ? ", cut off" : "") << " (" << milliseconds(all_in_all) / 1000
       << " s with its preparation)";
   return out.str();

@@ -15,6 +15,9 @@ sigset_t ends() {
   sigemptyset(&out);
   sigaddset(&out, SIGINT);
   sigaddset(&out, SIGTERM);
+  struct sigaction hangup {};
+  if (sigaction(SIGHUP, nullptr, &hangup) == 0 && hangup.sa_handler != SIG_IGN) // not under nohup
+    sigaddset(&out, SIGHUP);
   return out;
 }
 

@@ -1,4 +1,4 @@
-// How the benchmark's own thread waits: for time, for a fact, and never deaf to SIGINT and SIGTERM.
+// How the benchmark's own thread waits: for time, for a fact, never deaf to a signal that ends it.
 #pragma once
 
 #include "config/base/clock.hpp"

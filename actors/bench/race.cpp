@@ -99,7 +99,8 @@ std::string race_text(const std::vector<row>& rows) {
       const auto cpu = digits(figure_of(*before, "cpu_times"));
       const bool idle = r.judged_by == headline::memory;
       race_line(out, {"", "times", digits(figure_of(*before, "times")), "", idle ? "" : cpu,
-                      idle ? cpu : "", digits(figure_of(*before, "memory_times"))});
+                      idle ? cpu : "", digits(figure_of(*before, "memory_times"))},
+                before->cut_off + r.cut_off > 0 ? "  of runs that were cut off" : "");
     }
     before = &r;
   }
