@@ -1,5 +1,6 @@
 #include "actors/network/drivers.hpp"
 
+#include "config/settings/families.hpp"
 #include "netd/host/link.hpp"
 #include "netd/proxy/modes.hpp"
 #include "netd/upkeep/upkeep.hpp"
@@ -8,16 +9,23 @@ namespace troupe::network {
 namespace {
 
 netd::proxy_choice proxy_choice_of(const settings::node& of) {
-  netd::proxy_choice out;
+  netd::proxy_choice out{.ipvs_scheduler = of.ipvs_scheduler, .data_dir = of.data_dir};
   switch (of.proxy) {
   case settings::proxy_mode::iptables: out.kind = netd::proxy_kind::iptables; break;
   case settings::proxy_mode::ipvs: out.kind = netd::proxy_kind::ipvs; break;
   case settings::proxy_mode::userspace: out.kind = netd::proxy_kind::userspace; break;
   default: break;
   }
-  out.families.push_back({.cluster_cidr = of.net.pod_cidr,
-                          .service_cidr = of.net.service_cidr,
-                          .no_masquerade = of.not_masqueraded});
+  for (const auto& pods : settings::pod_ranges(of.net)) {
+    const auto family = family_of(pods);
+    auto exempt = of.not_masqueraded;
+    std::erase_if(exempt, [&](const auto& range) { return family_of(range) != family; });
+    out.families.push_back(
+      {.cluster_cidr = pods,
+       .service_cidr = settings::of_family(settings::service_ranges(of.net), family),
+       .no_masquerade = std::move(exempt),
+       .family = family});
+  }
   return out;
 }
 

@@ -7,7 +7,7 @@ namespace troupe::settings {
 
 enum class runtime_kind : std::uint8_t { containerd, simulated };
 enum class proxy_mode : std::uint8_t { nftables, iptables, ipvs, userspace, none };
-enum class pod_network : std::uint8_t { vxlan, tun, bgp, host_gw, none };
+enum class pod_network : std::uint8_t { vxlan, udp, bgp, host_gw, none };
 
 struct node {
 #define SETTING(key, type, field, standard, ...) type field = standard;

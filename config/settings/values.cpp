@@ -93,11 +93,12 @@ const names<proxy_mode>& names_of(proxy_mode) {
   return all;
 }
 const names<pod_network>& names_of(pod_network) {
-  static const names<pod_network> all = {{"vxlan", pod_network::vxlan},
-                                         {"tun", pod_network::tun},
-                                         {"bgp", pod_network::bgp},
-                                         {"host-gw", pod_network::host_gw},
-                                         {"none", pod_network::none}};
+  // Of two names for one, the first is written: released programs must be able to read it.
+  static const names<pod_network> all = {
+    {"vxlan", pod_network::vxlan},    {"host-gw", pod_network::host_gw},
+    {"routes", pod_network::host_gw}, {"bgp", pod_network::bgp},
+    {"udp", pod_network::udp},        {"tun", pod_network::udp},
+    {"none", pod_network::none}};
   return all;
 }
 

@@ -10,6 +10,8 @@ enum class proxy_kind : std::uint8_t { nftables, iptables, ipvs, userspace };
 struct proxy_choice {
   proxy_kind kind = proxy_kind::nftables;
   std::vector<proxy_options> families{}; // one or two
+  std::string ipvs_scheduler = "rr";
+  std::string data_dir{}; // the node's
 };
 
 /// Changes nothing yet. `invalid`, with the reason, for a mode that this machine cannot run.

@@ -30,7 +30,7 @@ TEST_CASE("network drivers: what is not built is refused, not replaced") {
     with.proxy = mode;
     CHECK(make_drivers(with).error().reason == reason::invalid);
   }
-  for (auto kind : {settings::pod_network::tun, settings::pod_network::bgp}) {
+  for (auto kind : {settings::pod_network::udp, settings::pod_network::bgp}) {
     settings::node with{.data_dir = "/data"};
     with.network = kind;
     CHECK(make_drivers(with).error().reason == reason::invalid);
