@@ -1,6 +1,6 @@
 troupe_module(netd_host
   SOURCES conntrack.cpp link.cpp route.cpp netlink.cpp sysctl.cpp isolate.cpp bridged.cpp
-          route_watch.cpp rule_generation.cpp
+          route_watch.cpp rule_generation.cpp vxlan.cpp
           arp.cpp assigned.cpp command.cpp probe.cpp
   USES config_base
   LINKS PkgConfig::NETLINK)

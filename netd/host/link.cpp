@@ -1,6 +1,7 @@
 #include "netd/host/link.hpp"
 
 #include "netd/host/netlink.hpp"
+#include "netd/host/sysctl.hpp"
 
 #include <array>
 #include <cstring>
@@ -9,6 +10,7 @@
 #include <net/if.h>
 #include <netlink/msg.h>
 #include <netlink/route/link/veth.h>
+#include <tuple>
 
 namespace troupe::host {
 namespace {
@@ -61,6 +63,7 @@ result<void> create_bridge(const std::string& name, const std::string& cidr,
     if (int rc = rtnl_link_add(socket.get(), link.get(), NLM_F_CREATE | NLM_F_EXCL); rc < 0)
       return netlink_failure("create bridge " + name, rc);
   }
+  quiet_ipv6(name);
   if (!cidr.empty())
     CHECK_RETURN(add_address(name, cidr));
   return set_up(name);
@@ -147,10 +150,40 @@ result<void> add_address(const std::string& name, const std::string& cidr) {
   rtnl_addr_ptr address{rtnl_addr_alloc()};
   rtnl_addr_set_ifindex(address.get(), index);
   rtnl_addr_set_local(address.get(), local.get());
+  if (family_of(cidr) == ip_family::v6) {
+    rtnl_addr_set_flags(address.get(), IFA_F_NODAD);
+    const auto disabled = "net/ipv6/conf/" + name + "/disable_ipv6"; // by the machine's default
+    if (read_sysctl(disabled).value_or("0") != "0")
+      CHECK_RETURN(write_sysctl(disabled, "0"));
+  }
   int rc = rtnl_addr_add(socket.get(), address.get(), 0);
   if (rc < 0 && rc != -NLE_EXIST)
     return netlink_failure("add address " + cidr + " to " + name, rc);
   return {};
+}
+
+void quiet_ipv6(const std::string& name) {
+  for (const char* setting : {"/accept_ra", "/accept_dad"}) // a kernel without IPv6 has neither
+    std::ignore = write_sysctl("net/ipv6/conf/" + name + setting, "0");
+}
+
+result<void> set_mtu(const std::string& name, std::uint32_t bytes) {
+  OR_RETURN(auto socket, open_netlink());
+  rtnl_link_ptr from{rtnl_link_alloc()};
+  rtnl_link_ptr to{rtnl_link_alloc()};
+  rtnl_link_set_ifindex(from.get(), static_cast<int>(if_nametoindex(name.c_str())));
+  rtnl_link_set_mtu(to.get(), bytes);
+  if (int rc = rtnl_link_change(socket.get(), from.get(), to.get(), 0); rc < 0)
+    return netlink_failure("set the MTU of " + name + " to " + std::to_string(bytes), rc);
+  return {};
+}
+
+std::uint32_t mtu_of(const std::string& name) {
+  auto socket = open_netlink();
+  rtnl_link* found = nullptr;
+  if (!socket || rtnl_link_get_kernel(socket->get(), 0, name.c_str(), &found) < 0)
+    return 0;
+  return rtnl_link_get_mtu(rtnl_link_ptr{found}.get());
 }
 
 bool link_exists(const std::string& name) { return if_nametoindex(name.c_str()) != 0; }
@@ -163,7 +196,7 @@ bool is_up(const std::string& name) {
   return (rtnl_link_get_flags(rtnl_link_ptr{found}.get()) & IFF_UP) != 0;
 }
 
-result<std::vector<std::string>> addresses(const std::string& name) {
+result<std::vector<std::string>> addresses(const std::string& name, ip_family of) {
   OR_RETURN(auto socket, open_netlink());
   OR_RETURN(auto index, index_of(socket.get(), name));
   nl_cache* raw = nullptr;
@@ -173,11 +206,10 @@ result<std::vector<std::string>> addresses(const std::string& name) {
   std::vector<std::string> out;
   for (auto* item = nl_cache_get_first(raw); item; item = nl_cache_get_next(item)) {
     auto* address = reinterpret_cast<rtnl_addr*>(item);
-    if (rtnl_addr_get_ifindex(address) != index || rtnl_addr_get_family(address) != AF_INET)
-      continue;
-    std::array<char, 64> text{};
-    nl_addr2str(rtnl_addr_get_local(address), text.data(), text.size());
-    out.emplace_back(text.data());
+    if (rtnl_addr_get_ifindex(address) == index
+        && rtnl_addr_get_family(address) == address_family(of)
+        && (of == ip_family::v4 || rtnl_addr_get_scope(address) != RT_SCOPE_LINK))
+      out.push_back(text_of(rtnl_addr_get_local(address)));
   }
   return out;
 }
@@ -191,7 +223,7 @@ result<interface> interface_with(const std::string& address) {
   nl_cache_ptr cache{raw};
   for (auto* item = nl_cache_get_first(raw); item; item = nl_cache_get_next(item)) {
     auto* one = reinterpret_cast<rtnl_addr*>(item);
-    auto* local = rtnl_addr_get_family(one) == AF_INET ? rtnl_addr_get_local(one) : nullptr;
+    auto* local = rtnl_addr_get_local(one);
     // Compared without the prefix lengths, which differ.
     if (!local || nl_addr_get_len(local) != nl_addr_get_len(wanted.get())
         || memcmp(nl_addr_get_binary_addr(local), nl_addr_get_binary_addr(wanted.get()),

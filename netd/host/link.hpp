@@ -1,6 +1,7 @@
 // Network interfaces of this process's network namespace, by rtnetlink.
 #pragma once
 
+#include "config/base/ip_range.hpp"
 #include "config/base/result.hpp"
 
 #include <cstdint>
@@ -35,21 +36,31 @@ result<void> delete_link(const std::string& name);
 result<void> set_up(const std::string& name);
 result<void> set_down(const std::string& name);
 
-/// Adds an address such as "10.99.0.11/24"; one that is there already is no failure.
+/// Adds an address such as "10.99.0.11/24"; one that is there already is no failure. An IPv6
+/// address can be used at once: there is no duplicate address detection.
 result<void> add_address(const std::string& name, const std::string& cidr);
+
+/// For an interface that only pods are behind, before it is up: it takes no router advertisements,
+/// and its link-local address needs no duplicate address detection.
+void quiet_ipv6(const std::string& name);
+
+result<void> set_mtu(const std::string& name, std::uint32_t bytes);
+/// Bytes; 0: there is no such interface.
+std::uint32_t mtu_of(const std::string& name);
 
 bool link_exists(const std::string& name);
 /// It exists and was set up, with or without a carrier.
 bool is_up(const std::string& name);
 
-/// The IPv4 addresses of an interface, with their prefix length ("10.99.0.11/24").
-result<std::vector<std::string>> addresses(const std::string& name);
+/// The addresses of an interface, with their prefix length ("10.99.0.11/24") unless that is the
+/// longest. IPv6 link-local ones are left out.
+result<std::vector<std::string>> addresses(const std::string& name, ip_family of = ip_family::v4);
 
 struct interface {
   std::string name;
   std::uint32_t mtu = 0; // bytes
 };
-/// The interface with this IPv4 address ("10.99.0.11"); not_found when none has it.
+/// The interface with this address ("10.99.0.11"); not_found when none has it.
 result<interface> interface_with(const std::string& address);
 
 } // namespace troupe::host

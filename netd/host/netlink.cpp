@@ -1,5 +1,6 @@
 #include "netd/host/netlink.hpp"
 
+#include <array>
 #include <linux/rtnetlink.h>
 
 namespace troupe::host {
@@ -30,9 +31,15 @@ result<int> index_of(nl_sock* socket, const std::string& name) {
 
 result<nl_addr_ptr> parse_address(const std::string& text) {
   nl_addr* parsed = nullptr;
-  if (int rc = nl_addr_parse(text.c_str(), AF_INET, &parsed); rc < 0)
+  if (int rc = nl_addr_parse(text.c_str(), address_family(family_of(text)), &parsed); rc < 0)
     return netlink_failure("read address '" + text + "'", rc);
   return nl_addr_ptr{parsed};
+}
+
+std::string text_of(nl_addr* address) {
+  std::array<char, 64> text{};
+  nl_addr2str(address, text.data(), text.size());
+  return text.data();
 }
 
 } // namespace troupe::host

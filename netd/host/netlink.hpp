@@ -1,6 +1,7 @@
 // A short-lived rtnetlink connection and libnl's errors as failures. Inside netd/host only.
 #pragma once
 
+#include "config/base/ip_range.hpp"
 #include "config/base/result.hpp"
 
 #include <memory>
@@ -29,6 +30,10 @@ result<nl_socket> open_netlink();
 failure netlink_failure(const std::string& what, int code);
 /// 0 when there is none of that name.
 result<int> index_of(nl_sock* socket, const std::string& name);
+/// Of either IP family, with or without a prefix length.
 result<nl_addr_ptr> parse_address(const std::string& text);
+inline int address_family(ip_family f) { return f == ip_family::v4 ? AF_INET : AF_INET6; }
+/// With its prefix length, unless it is one address.
+std::string text_of(nl_addr* address);
 
 } // namespace troupe::host

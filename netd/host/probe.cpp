@@ -1,8 +1,12 @@
 #include "netd/host/probe.hpp"
 
+#include "config/base/ip_range.hpp"
+
 #include <algorithm>
 #include <arpa/inet.h>
+#include <array>
 #include <cerrno>
+#include <netinet/icmp6.h>
 #include <netinet/ip_icmp.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -25,32 +29,53 @@ struct probe_sockets {
   std::vector<pollfd> all;
 };
 
-sockaddr_in probed_at(const std::string& address, std::uint16_t port) {
-  sockaddr_in out{};
-  out.sin_family = AF_INET;
-  out.sin_port = htons(port);
-  inet_pton(AF_INET, address.c_str(), &out.sin_addr);
-  return out;
+union probed_at {
+  probed_at(const std::string& address, std::uint16_t port) : six{} {
+    if (family_of(address) == ip_family::v6) {
+      six.sin6_family = AF_INET6;
+      six.sin6_port = htons(port);
+      inet_pton(AF_INET6, address.c_str(), &six.sin6_addr);
+    } else {
+      four = {.sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {}, .sin_zero = {}};
+      inet_pton(AF_INET, address.c_str(), &four.sin_addr);
+    }
+  }
+  sockaddr_in6 six;
+  sockaddr_in four;
+  sockaddr any;
+};
+
+/// Else the other's own pings would count.
+void take_only_echo_replies(int fd, bool six) {
+  constexpr int icmp_filter = 1;           // of linux/icmp.h, and the same for IPv6
+  std::array<std::uint32_t, 8> unwanted{}; // a bit for each type
+  const unsigned reply = six ? ICMP6_ECHO_REPLY : ICMP_ECHOREPLY;
+  unwanted.fill(~0U);
+  unwanted.at(reply / 32) = ~(1U << reply % 32);
+  setsockopt(fd, six ? SOL_ICMPV6 : SOL_RAW, icmp_filter, unwanted.data(), sizeof unwanted);
 }
 
 /// Without a route there, `into` stays closed.
 result<void> send_probe(const probe& p, bool ping, pollfd& into) {
-  const auto from = probed_at(p.from, 0);
-  const auto to = probed_at(p.to, p.port);
-  into.fd = socket(AF_INET, (ping ? SOCK_RAW : SOCK_STREAM) | SOCK_CLOEXEC | SOCK_NONBLOCK,
-                   ping ? IPPROTO_ICMP : IPPROTO_TCP);
+  const bool six = family_of(p.to) == ip_family::v6;
+  const probed_at from{p.from, 0};
+  const probed_at to{p.to, ping ? std::uint16_t{0} : p.port};
+  const int icmp = six ? int{IPPROTO_ICMPV6} : int{IPPROTO_ICMP};
+  into.fd = socket(six ? AF_INET6 : AF_INET,
+                   (ping ? SOCK_RAW : SOCK_STREAM) | SOCK_CLOEXEC | SOCK_NONBLOCK, ping ? icmp : 0);
   into.events = ping ? POLLIN : POLLOUT;
-  if (into.fd < 0 || bind(into.fd, reinterpret_cast<const sockaddr*>(&from), sizeof from) != 0)
+  if (into.fd < 0 || bind(into.fd, &from.any, sizeof from) != 0
+      || (!p.device.empty()
+          && setsockopt(into.fd, SOL_SOCKET, SO_BINDTODEVICE, p.device.data(),
+                        static_cast<socklen_t>(p.device.size()))
+               != 0))
     return system_failure("probe " + p.to + " from " + p.from, errno);
-  constexpr int icmp_filter = 1; // of linux/icmp.h. Else the other's own pings would count
-  const std::uint32_t unwanted = ~(1U << ICMP_ECHOREPLY);
   if (ping)
-    setsockopt(into.fd, SOL_RAW, icmp_filter, &unwanted, sizeof unwanted);
+    take_only_echo_replies(into.fd, six);
   icmphdr echo{};
-  echo.type = ICMP_ECHO;
-  echo.checksum = htons(0xffff - (ICMP_ECHO << 8));
-  if ((connect(into.fd, reinterpret_cast<const sockaddr*>(&to), sizeof to) != 0
-       && errno != EINPROGRESS)
+  echo.type = six ? ICMP6_ECHO_REQUEST : ICMP_ECHO;
+  echo.checksum = six ? 0 : htons(0xffff - (ICMP_ECHO << 8)); // the kernel sets IPv6's
+  if ((connect(into.fd, &to.any, sizeof to) != 0 && errno != EINPROGRESS)
       || (ping && send(into.fd, &echo, sizeof echo, 0) < 0))
     probe_sockets::end(into);
   return {};

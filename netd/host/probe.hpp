@@ -11,11 +11,12 @@
 namespace troupe::host {
 
 struct probe {
-  std::string from; // an IPv4 address of this machine
+  std::string from; // an address of this machine, of the family of `to`
   std::string to;
   std::uint16_t port = 0; // TCP
   /// Only an accepted connection counts. Else a refused one does too, and the answer to a ping.
   bool must_accept = false;
+  std::string device{}; // it leaves by this interface; empty: by that of its route
 };
 
 /// Sends all at once, and returns for each whether it was answered within `limit`. Needs a

@@ -22,9 +22,20 @@ std::string own_destination(nlmsghdr* message) {
   auto* to = nlmsg_find_attr(message, sizeof(rtmsg), RTA_DST);
   if (about->rtm_protocol != route_protocol || about->rtm_table != RT_TABLE_MAIN || to == nullptr)
     return {};
-  std::array<char, INET_ADDRSTRLEN> text{};
-  inet_ntop(AF_INET, nla_data(to), text.data(), text.size());
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  inet_ntop(about->rtm_family, nla_data(to), text.data(), text.size());
   return text.data() + ('/' + std::to_string(about->rtm_dst_len));
+}
+
+/// Of a notification about a route: `listed_routes` leaves it out. Every pod's interface has such.
+bool is_unlisted(nlmsghdr* message) {
+  const auto* about = static_cast<const rtmsg*>(nlmsg_data(message));
+  auto* table = nlmsg_find_attr(message, sizeof(rtmsg), RTA_TABLE);
+  auto* to = nlmsg_find_attr(message, sizeof(rtmsg), RTA_DST);
+  if (table != nullptr && nla_get_u32(table) == learned_table)
+    return true;
+  return about->rtm_family == AF_INET6 && to != nullptr
+         && *static_cast<const std::uint8_t*>(nla_data(to)) >= 0xfe;
 }
 
 } // namespace
@@ -34,14 +45,14 @@ struct route_watch::connection {
   alignas(nlmsghdr) std::array<char, 32768> buffer{};
 };
 
-route_watch::route_watch() = default;
+route_watch::route_watch(bool with_ipv6) : with_ipv6_(with_ipv6) {}
 route_watch::~route_watch() = default;
 
 result<std::vector<listed_route>> route_watch::list() {
   if (!connection_) {
     OR_RETURN(auto socket, open_netlink());
     if (nl_socket_add_memberships(socket.get(), RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV4_IFADDR,
-                                  RTNLGRP_LINK, 0)
+                                  RTNLGRP_LINK, with_ipv6_ ? RTNLGRP_IPV6_ROUTE : RTNLGRP_NONE, 0)
         == 0) {
       connection_ = std::make_unique<connection>();
       connection_->socket = std::move(socket);
@@ -49,7 +60,7 @@ result<std::vector<listed_route>> route_watch::list() {
   }
   pass_over({}, {});
   routes_ = true;
-  OR_RETURN(auto all, listed_routes());
+  OR_RETURN(auto all, listed_routes(with_ipv6_));
   std::set<std::string> devices;
   for (const auto& r : all)
     if (!r.device.empty())
@@ -77,6 +88,8 @@ void route_watch::pass_over(const std::vector<route>& set,
     return doubt();
   auto note = [&](nlmsghdr* message) {
     const auto type = message->nlmsg_type;
+    if ((type == RTM_NEWROUTE || type == RTM_DELROUTE) && is_unlisted(message))
+      return;
     if (type == RTM_NEWROUTE)
       routes_ |= std::ranges::count(set, own_destination(message), &route::destination) == 0;
     else if (type == RTM_DELROUTE)

@@ -13,7 +13,7 @@ namespace troupe::host {
 /// lost, everything counts as changed.
 class route_watch {
 public:
-  route_watch();
+  explicit route_watch(bool with_ipv6 = false);
   ~route_watch();
   route_watch(const route_watch&) = delete;
   route_watch& operator=(const route_watch&) = delete;
@@ -33,6 +33,7 @@ private:
   struct connection;
   std::unique_ptr<connection> connection_; // null: not listening
   std::set<int> routed_;                   // interfaces that routes lead through
+  bool with_ipv6_;
   bool routes_ = true;
   bool links_ = true;
 };

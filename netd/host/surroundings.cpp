@@ -14,11 +14,11 @@
 namespace troupe::host {
 namespace {
 
-/// Troupe's bridge, and the interfaces of the usual CNI plugins.
+/// Troupe's interfaces, and those of the usual CNI plugins.
 bool is_of_pods(std::string_view interface) {
-  constexpr std::array names{"cbr0",   "cni0",  "flannel", "cali",
-                             "cilium", "tunl0", "weave",   "kube-"};
-  return std::ranges::any_of(names, [&](const char* n) { return interface.starts_with(n); });
+  constexpr std::array names{"cni0", "flannel", "cali", "cilium", "tunl0", "weave", "kube-"};
+  return is_pod_device(interface)
+         || std::ranges::any_of(names, [&](const char* n) { return interface.starts_with(n); });
 }
 
 result<void> add_addresses(surroundings& to) {
@@ -44,7 +44,7 @@ result<surroundings> survey_surroundings() {
   CHECK_RETURN(add_addresses(out));
   OR_RETURN(auto routes, listed_routes());
   for (const auto& r : routes) {
-    if (r.own || r.local || r.device == "cbr0")
+    if (r.own || r.local || is_pod_device(r.device))
       continue;
     auto& to = is_of_pods(r.device) ? out.of_other_pods : out.routes;
     to.push_back({r.destination, r.device, !r.via.empty()});
