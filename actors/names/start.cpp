@@ -45,13 +45,13 @@ std::vector<netd::service_route> routes_to(const netd::endpoint& at,
                                            const settings::networks& net) {
   std::vector<netd::service_route> out;
   for (auto over : {netd::protocol::udp, netd::protocol::tcp})
-    out.push_back({.name = "this node's DNS",
-                   .over = over,
-                   .ways = {{.address = net.dns_address, .port = dns_port, .endpoints = {at}},
-                            {.address = at.ip,
-                             .port = at.port,
-                             .endpoints = {at},
-                             .allowed = {net.pod_cidr, at.ip}}}});
+    out.push_back(
+      {.name = "this node's DNS",
+       .over = over,
+       .ways =
+         {{.address = net.dns_address, .port = dns_port, .endpoints = {at}},
+          {.address = at.ip, .port = at.port, .endpoints = {at}, .allowed = {net.pod_cidr, at.ip}}},
+       .family = family_of(net.dns_address)});
   return out;
 }
 

@@ -1,5 +1,7 @@
 #include "config/api/cluster_addresses.hpp"
 
+#include "config/base/ip_range.hpp"
+
 #include <arpa/inet.h>
 #include <array>
 #include <charconv>
@@ -38,8 +40,8 @@ std::string ipv4_range::text() const {
 }
 
 std::string cluster_addresses::api() const {
-  auto range = ipv4_range::parse(services);
-  return range ? ipv4_range{.base = range->base + 1, .bits = 32}.text() : std::string();
+  auto range = ip_range::parse(services);
+  return range ? range->address(1) : std::string();
 }
 
 std::string_view cluster_addresses::as_cluster_ip(const std::string& address) const {
@@ -51,21 +53,23 @@ std::string_view cluster_addresses::as_cluster_ip(const std::string& address) co
 }
 
 std::string_view cluster_addresses::as_external(const std::string& address) const {
-  auto one = ipv4_range::parse(address);
+  auto one = ip_range::parse(address);
   if (!one)
     return {};
   if (auto own = as_cluster_ip(address); !own.empty())
     return own;
   auto in = [&](const std::string& text) {
-    auto range = ipv4_range::parse(text);
+    auto range = ip_range::parse(text);
     return range && range->holds(*one);
   };
   if (in(services))
     return "in the range of cluster IPs";
   if (in(pods))
     return "in the range of the pods' addresses";
-  if (in("0.0.0.0/8") || in("127.0.0.0/8") || in("169.254.0.0/16") || in("224.0.0.0/24"))
-    return "a loopback or link-local address";
+  for (const auto* range : {"0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/24", "::/127",
+                            "fe80::/10", "ff02::/16"})
+    if (in(range))
+      return "a loopback or link-local address";
   return {};
 }
 

@@ -28,7 +28,7 @@ void claims::file(const std::string& key, const asker& a, bool add) {
   auto node_ports = false;
   for (const auto& r : *a.asked)
     for (const auto& w : r.ways) {
-      if (w.address == a.of->cluster_ip)
+      if (a.of->has_cluster_ip(w.address))
         continue;
       node_ports = node_ports || w.address.empty();
       auto at = wanted_.try_emplace({w.address, r.over, w.port}).first;
@@ -101,12 +101,13 @@ std::string claims::usurped(const served_service& s, const place& at) const {
   auto by = chooser_of(s, address);
   if (by == chooser::administrator || address.empty())
     return {};
-  if (address == s.cluster_ip) {
+  if (s.has_cluster_ip(address)) {
     auto is_api = s.meta.ns == "default" && s.meta.name == "kubernetes";
     return is_api ? std::string() : std::string{own_.addresses.as_cluster_ip(address)};
   }
-  if (auto what = own_.addresses.as_external(address); !what.empty())
-    return std::string{what};
+  for (const auto* family : {&own_.addresses, &own_.second_family})
+    if (auto what = family->as_external(address); !what.empty())
+      return std::string{what};
   if (!is_machine(address))
     return {};
   if (by == chooser::tenant)
@@ -126,7 +127,7 @@ std::string claims::objection_to(const std::string& key, const served_service& s
   if (auto what = usurped(s, at); !what.empty())
     return what;
   auto all = wanted_.find(at);
-  auto taken = std::get<std::string>(at) != s.cluster_ip && all != wanted_.end()
+  auto taken = !s.has_cluster_ip(std::get<std::string>(at)) && all != wanted_.end()
                && std::get<std::string>(*all->second.begin()) != key;
   return taken ? "taken by another Service" : "";
 }
@@ -143,7 +144,7 @@ claims::verdict claims::judge(const std::string& key) {
       at_machines_.insert(key);
     auto why = objection_to(key, s, {w.address, over, w.port});
     if (!why.empty() && out.objection.empty())
-      out.objection = w.address + ':' + std::to_string(w.port) + " is " + why
+      out.objection = with_port(w.address, w.port) + " is " + why
                       + ", and does not lead to this Service. Give the Service another address, "
                         "or have an administrator create it again.";
     return !why.empty();

@@ -19,6 +19,7 @@ struct own_places {
   api::cluster_addresses addresses{};
   std::set<endpoint> servers{};          // TCP: the API, the masters' links
   std::set<std::uint16_t> on_machines{}; // TCP ports at the address of every node and master
+  api::cluster_addresses second_family{}; // dual stack: its ranges; it has no API and no DNS
 };
 
 class claims {

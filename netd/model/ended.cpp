@@ -22,14 +22,17 @@ struct place_change {
   }
 };
 
-std::map<endpoint, place_change> by_place(const std::vector<service_route>& before,
-                                          const std::vector<service_route>& after, protocol over) {
-  std::map<endpoint, place_change> out;
+/// A node port has one in each family.
+using place_changes = std::map<std::pair<endpoint, ip_family>, place_change>;
+
+place_changes by_place(const std::vector<service_route>& before,
+                       const std::vector<service_route>& after, protocol over) {
+  place_changes out;
   auto file = [&](const std::vector<service_route>& routes, both_ways place_change::*when) {
     for (const auto& r : routes)
       if (r.over == over)
         for (const auto& w : r.ways)
-          (out[{w.address, w.port}].*when).at(w.for_outside ? 1 : 0) = w.endpoints;
+          (out[{{w.address, w.port}, r.family}].*when).at(w.for_outside ? 1 : 0) = w.endpoints;
   };
   file(before, &place_change::before);
   file(after, &place_change::after);
@@ -42,7 +45,8 @@ std::set<ended_way> ended_ways(const std::vector<service_route>& before,
                                const std::vector<service_route>& after) {
   auto served = [](const both_ways& ways) { return !ways[0].empty() || !ways[1].empty(); };
   std::set<ended_way> out;
-  for (const auto& [at, change] : by_place(before, after, protocol::udp)) {
+  for (const auto& [place, change] : by_place(before, after, protocol::udp)) {
+    const auto& at = place.first;
     for (auto& e : change.gone())
       out.insert({.address = at.ip, .port = at.port, .to = std::move(e)});
     if (!served(change.before) && served(change.after))

@@ -52,7 +52,7 @@ void route_changes::add(route_changes newer) {
 void route_table::put_service(const api::object& o) {
   auto key = key_of(o);
   auto view = served_service::from(o);
-  if (!view || view->type == "ExternalName" || !is_ipv4(view->cluster_ip))
+  if (!view || view->type == "ExternalName" || view->cluster_ip.empty())
     return remove_service(key);
   services_[key] = std::make_shared<const served_service>(std::move(*view));
   touched_.insert(std::move(key));

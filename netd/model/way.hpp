@@ -22,13 +22,15 @@ struct way {
   std::string address; // canonical; empty: any address of this node
   std::uint16_t port = 0;
   endpoint_set endpoints;
-  /// Only for senders that are neither pods nor this node; such a way goes before the others.
+  /// Only for senders that are neither pods nor this node; such a way goes before the others, and
+  /// always `drops`.
   bool for_outside = false;
   /// Endpoints see this node's address, so that answers come back by it.
   bool masquerade = false;
   /// Without endpoints packets are dropped, since other nodes have some; else they are refused.
   bool drops = false;
-  /// Subnets; not empty: nobody else may come to the address. Of no meaning without one.
+  /// Subnets; not empty: only they and this node may come to the address. Of no meaning without
+  /// one.
   std::vector<std::string> allowed{};
   bool operator==(const way&) const = default;
 };
@@ -46,7 +48,7 @@ struct service_route {
   protocol over = protocol::tcp;
   std::uint32_t sticky_seconds = 0; // a client that comes back within it has the same endpoint
   std::vector<way> ways;
-  health_port health{}; // the Service's, on each of its ports
+  health_port health{};             // the Service's in this family, on each of its ports
   ip_family family = ip_family::v4; // of all its addresses; dual stack has a route for each
   bool operator==(const service_route&) const = default;
 };

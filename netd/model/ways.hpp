@@ -12,7 +12,7 @@ namespace troupe::netd {
 class port_endpoints;
 struct served_service;
 
-/// An EndpointSlice of IPv4 addresses, as one node sees it.
+/// An EndpointSlice of IP addresses, as one node sees it.
 struct served_slice {
   struct member {
     std::string ip;
@@ -30,8 +30,9 @@ struct served_slice {
   std::vector<port> ports;
   /// Those that matter most first: ready on this node, ready elsewhere, terminating.
   std::array<std::vector<member>, 3> members;
+  ip_family family = ip_family::v4;
 
-  /// Nothing: it cannot be read, has other addresses, or names no Service.
+  /// Nothing: it cannot be read, has host names, or names no Service.
   static std::optional<served_slice> from(const api::object& o, const std::string& node);
 };
 using served_slice_ptr = std::shared_ptr<const served_slice>;
@@ -49,12 +50,12 @@ struct sized_routes {
   std::string objection;  // what is left out; empty: nothing
 };
 
-/// The routes of a Service in at most `room` entries. Where they would be more, each port gets only
-/// some of its endpoints, other ones on each node. Where one endpoint each is too much, only the
-/// cluster IP is served; where even that is, nothing.
+/// The routes of a Service, one for each port and family, in at most `room` entries. Where they
+/// would be more, each port gets only some of its endpoints, other ones on each node. Where one
+/// endpoint each is too much, only the cluster IPs are served; where even that is, nothing.
 ///
-/// `kept` is empty, or as an earlier call for this node left it. Only the members of the slices that
-/// have changed since then are looked at.
+/// `kept` is empty, or as an earlier call for this node left it. Only the members of the slices
+/// that have changed since then are looked at.
 sized_routes routes_of(const served_service& s, const std::vector<served_slice_ptr>& slices,
                        const node_place& here, std::size_t room, std::vector<port_endpoints>& kept);
 

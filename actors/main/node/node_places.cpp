@@ -21,7 +21,10 @@ netd::own_places own_places_of(const settings::node& with) {
                                      .services = with.net.service_cidr,
                                      .dns = with.net.dns_address},
                        .servers = {place_at(with.api_endpoint), {with.address, with.port}},
-                       .on_machines = {with.port}};
+                       .on_machines = {with.port},
+                       .second_family = {.pods = with.net.second_pod_cidr,
+                                         .services = with.net.second_service_cidr,
+                                         .dns = {}}};
   for (const auto& master : with.masters) {
     auto link = place_at(master.address);
     out.on_machines.insert(link.port); // also of masters that join later

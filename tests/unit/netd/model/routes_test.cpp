@@ -90,10 +90,10 @@ TEST_CASE("routes: which endpoints count") {
   }
 }
 
-TEST_CASE("routes: services without a cluster IP of version 4 have none") {
+TEST_CASE("routes: services without a cluster IP have none") {
   for (const auto* spec :
        {R"({"clusterIP":"None","ports":[{"port":80}]})", R"({"ports":[{"port":80}]})",
-        R"({"clusterIP":"fd00::1","ports":[{"port":80}]})",
+        R"({"clusterIP":"fd00::/64","ports":[{"port":80}]})",
         R"({"type":"ExternalName","externalName":"example.com","ports":[{"port":80}]})"}) {
     CAPTURE(spec);
     route_table table;
@@ -105,6 +105,82 @@ TEST_CASE("routes: services without a cluster IP of version 4 have none") {
   table.put_service(service("web", web_spec));
   table.put_slice(slice("web-1", "web", http, '[' + up("10.244.1.1") + ']', "IPv6"));
   CHECK(table.all()[0].ways[0].endpoints.empty());
+}
+
+const std::string dual_spec = R"({"type":"LoadBalancer","clusterIP":"FD00:96::0020",
+  "clusterIPs":["FD00:96::0020","10.96.0.20"],"externalIPs":["192.0.2.1","2001:db8:0::1"],
+  "ports":[{"name":"http","port":80,"nodePort":30080,"protocol":"UDP"}]})";
+const std::string http_by_udp = R"([{"name":"http","port":8080,"protocol":"UDP"}])";
+
+TEST_CASE("routes: a dual-stack Service has a route for each family, with nothing of the other") {
+  route_table table;
+  table.put_service(service("web", dual_spec));
+  table.put_slice(
+    slice("web-4", "web", http_by_udp, '[' + up("10.244.1.2") + ',' + up("fd00::9") + ']'));
+  table.put_slice(slice("web-6", "web", http_by_udp,
+                        '[' + up("fd00:244:0::2") + ',' + up("10.244.1.9") + ']', "IPv6"));
+  auto ways = [](const char* cluster_ip, const char* external, const endpoints& to) {
+    return std::vector<way>{
+      {cluster_ip, 80, to}, {external, 80, to, false, true}, {"", 30080, to, false, true}};
+  };
+  const auto all = table.all();
+  REQUIRE(all.size() == 2);
+  CHECK((all[0].family == ip_family::v6 && all[1].family == ip_family::v4));
+  CHECK(all[0].ways == ways("fd00:96::20", "2001:db8::1", {{"fd00:244::2", 8080}}));
+  CHECK(all[1].ways == ways("10.96.0.20", "192.0.2.1", {{"10.244.1.2", 8080}}));
+  table.remove_slice("default/web-6");
+  CHECK(table.all()[1] == all[1]);
+  const endpoint gone{"fd00:244::2", 8080};
+  CHECK(ended_ways(all, table.all())
+        == std::set<ended_way>{
+          {"fd00:96::20", 80, gone}, {"2001:db8::1", 80, gone}, {"", 30080, gone}});
+}
+
+TEST_CASE("routes: source ranges of one family close the other, if the Service has both") {
+  using texts = std::vector<std::string>;
+  auto allowed = [](const std::string& cluster_ips, const std::string& ranges) {
+    route_table table;
+    table.put_service(service(
+      "web",
+      R"({"clusterIP":"10.96.0.20","clusterIPs":)" + cluster_ips
+        + R"(,"ports":[{"port":80}],"loadBalancerSourceRanges":)" + ranges
+        + R"(},"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"},{"ip":"2001:db8::1"}]}})"));
+    std::vector<texts> out;
+    for (const auto& r : table.all())
+      out.push_back(r.ways.at(1).allowed);
+    return out;
+  };
+  const std::string dual = R"(["10.96.0.20","fd00:96::20"])";
+  CHECK(allowed(dual, R"([" 10.0.0.0/8 ","2001:DB8::/32","2001:db8:1::/48"])")
+        == std::vector<texts>{{"10.0.0.0/8"}, {"2001:db8::/32"}});
+  CHECK(allowed(dual, R"(["10.0.0.0/8"])") == std::vector<texts>{{"10.0.0.0/8"}, {"::"}});
+  CHECK(allowed(dual, R"(["::/0"])") == std::vector<texts>{{"0.0.0.0"}, {}});
+  CHECK(allowed(dual, "[]") == std::vector<texts>{{}, {}});
+  CHECK(allowed("[]", R"(["2001:db8::/32"])") == std::vector<texts>(1));
+}
+
+TEST_CASE("routes: IPv6 addresses are claimed like the others, in any spelling") {
+  auto objection_to = [](const std::string& external) {
+    route_table table{"here",
+                      {.addresses = {"10.244.0.0/16", "10.96.0.0/12", "10.96.0.10"},
+                       .on_machines = {10250},
+                       .second_family = {"fd00:244::/56", "fd00:96::/112", ""}}};
+    table.put_node(made(R"({"apiVersion":"v1","kind":"Node","metadata":{"name":"n"},
+      "status":{"addresses":[{"address":"2001:db8:0::7"}]}})"));
+    table.put_service(service("web", R"({"clusterIP":"10.96.0.20","ports":[{"port":10250}],
+      "clusterIPs":["10.96.0.20","fd00:96::20"],"externalIPs":[")"
+                                       + external + "\"]}"));
+    table.take_changes();
+    const auto found = table.take_objections();
+    return found.empty() ? "" : found[0].message.substr(0, found[0].message.find(','));
+  };
+  CHECK(objection_to("2001:db8::1") == "");
+  CHECK(objection_to("FD00:96::21") == "[fd00:96::21]:10250 is in the range of cluster IPs");
+  CHECK(objection_to("fd00:244::1")
+        == "[fd00:244::1]:10250 is in the range of the pods' addresses");
+  CHECK(objection_to("fe80::1") == "[fe80::1]:10250 is a loopback or link-local address");
+  CHECK(objection_to("2001:DB8::7")
+        == "[2001:db8::7]:10250 is where a node or a master serves the cluster");
 }
 
 TEST_CASE("routes: changes name the services that differ, once") {
