@@ -11,8 +11,8 @@ bool load_bridge_filter() {
   return output_of({"modprobe", "--quiet", "br_netfilter"}) && read_sysctl(bridged_setting);
 }
 
-bool bridged_packets_pass() {
-  auto now = read_sysctl(bridged_setting);
+bool bridged_packets_pass(ip_family family) {
+  auto now = read_sysctl(family == ip_family::v4 ? bridged_setting : bridged_setting_v6);
   return now && *now == "1";
 }
 

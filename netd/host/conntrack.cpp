@@ -21,7 +21,12 @@ using nl_msg_ptr = std::unique_ptr<nl_msg, call<nlmsg_free>>;
 using bytes = std::vector<char>;
 
 constexpr int message_type(int order) { return (NFNL_SUBSYS_CTNETLINK << 8) | order; }
-constexpr nfgenmsg header{.nfgen_family = AF_INET, .version = NFNETLINK_V0, .res_id = 0};
+constexpr nfgenmsg header_for(std::uint8_t family) {
+  return {.nfgen_family = family, .version = NFNETLINK_V0, .res_id = 0};
+}
+
+/// AF_INET or AF_INET6, and the content of CTA_TUPLE_ORIG.
+using flow_name = std::pair<std::uint8_t, bytes>;
 
 struct tuple {
   std::uint8_t protocol = 0;
@@ -31,11 +36,12 @@ struct tuple {
   std::uint16_t source_port = 0;
 };
 
-std::string address_of(nlattr* at) {
-  if (!at || nla_len(at) != sizeof(in_addr))
-    return {};
-  std::array<char, INET_ADDRSTRLEN> text{};
-  inet_ntop(AF_INET, nla_data(at), text.data(), text.size());
+std::string address_of(nlattr* v4, nlattr* v6) {
+  std::array<char, INET6_ADDRSTRLEN> text{};
+  if (v4 && nla_len(v4) == sizeof(in_addr))
+    inet_ntop(AF_INET, nla_data(v4), text.data(), text.size());
+  else if (v6 && nla_len(v6) == sizeof(in6_addr))
+    inet_ntop(AF_INET6, nla_data(v6), text.data(), text.size());
   return text.data();
 }
 
@@ -52,8 +58,8 @@ tuple read_tuple(nlattr* at) {
       || nla_parse_nested(protocol.data(), CTA_PROTO_MAX, parts[CTA_TUPLE_PROTO], nullptr) < 0)
     return out;
   out.protocol = protocol[CTA_PROTO_NUM] ? nla_get_u8(protocol[CTA_PROTO_NUM]) : std::uint8_t{0};
-  out.source = address_of(ip[CTA_IP_V4_SRC]);
-  out.destination = address_of(ip[CTA_IP_V4_DST]);
+  out.source = address_of(ip[CTA_IP_V4_SRC], ip[CTA_IP_V6_SRC]);
+  out.destination = address_of(ip[CTA_IP_V4_DST], ip[CTA_IP_V6_DST]);
   out.source_port = port_of(protocol[CTA_PROTO_SRC_PORT]);
   out.destination_port = port_of(protocol[CTA_PROTO_DST_PORT]);
   return out;
@@ -63,7 +69,7 @@ struct search {
   std::function<bool(const tuple& sent, const tuple& answered)> which;
   std::uint32_t status = 0; // IPS_*, as the bits of `mask` must be
   std::uint32_t mask = 0;
-  std::vector<bytes> found{}; // the content of CTA_TUPLE_ORIG, which names a flow
+  std::vector<flow_name> found{};
 };
 
 int look_at(nl_msg* message, void* context) {
@@ -75,14 +81,16 @@ int look_at(nl_msg* message, void* context) {
   if ((status & s.mask) == s.status // kernels before 5.15 send all
       && s.which(read_tuple(all[CTA_TUPLE_ORIG]), read_tuple(all[CTA_TUPLE_REPLY]))) {
     const auto* begin = static_cast<const char*>(nla_data(all[CTA_TUPLE_ORIG]));
-    s.found.emplace_back(begin, begin + nla_len(all[CTA_TUPLE_ORIG]));
+    s.found.emplace_back(static_cast<nfgenmsg*>(nlmsg_data(nlmsg_hdr(message)))->nfgen_family,
+                         bytes{begin, begin + nla_len(all[CTA_TUPLE_ORIG])});
   }
   return NL_OK;
 }
 
-result<void> forget(nl_sock* socket, const bytes& flow) {
+result<void> forget(nl_sock* socket, const flow_name& name) {
+  const auto& [family, flow] = name;
   nl_msg_ptr message{nlmsg_alloc_simple(message_type(IPCTNL_MSG_CT_DELETE), NLM_F_REQUEST)};
-  auto content = header;
+  auto content = header_for(family);
   if (!message || nlmsg_append(message.get(), &content, sizeof(content), NLMSG_ALIGNTO) < 0
       || nla_put(message.get(), CTA_TUPLE_ORIG | NLA_F_NESTED, static_cast<int>(flow.size()),
                  flow.data())
@@ -110,7 +118,7 @@ result<void> find_flows(nl_sock* socket, search& s) {
   s.found.clear();
   nl_socket_modify_cb(socket, NL_CB_VALID, NL_CB_CUSTOM, look_at, &s);
   nl_msg_ptr message{nlmsg_alloc_simple(message_type(IPCTNL_MSG_CT_GET), NLM_F_DUMP)};
-  auto content = header;
+  auto content = header_for(AF_UNSPEC);
   if (!message || nlmsg_append(message.get(), &content, sizeof(content), NLMSG_ALIGNTO) < 0
       || (s.mask != 0
           && (nla_put_u32(message.get(), CTA_STATUS, htonl(s.status)) < 0
@@ -130,9 +138,9 @@ result<std::size_t> forget_flows(search s, int respite_ms = 0) {
   CHECK_RETURN(find_flows(socket.get(), s));
   if (respite_ms > 0 && !s.found.empty()) {
     poll(nullptr, 0, respite_ms);
-    std::set<bytes> before(s.found.begin(), s.found.end());
+    std::set<flow_name> before(s.found.begin(), s.found.end());
     CHECK_RETURN(find_flows(socket.get(), s));
-    std::erase_if(s.found, [&](const bytes& flow) { return !before.contains(flow); });
+    std::erase_if(s.found, [&](const flow_name& flow) { return !before.contains(flow); });
   }
   for (const auto& flow : s.found)
     CHECK_RETURN(forget(socket.get(), flow));
