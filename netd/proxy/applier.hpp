@@ -43,7 +43,8 @@ public:
   virtual void spare(std::vector<std::string> spared, std::vector<std::string> ceded) = 0;
   /// The kernel has rules of this mode, whoever made them.
   virtual bool exists() = 0;
-  /// Removes those. None is no failure.
+  /// Removes those. None is no failure, nor is a machine that cannot run the mode. Touches nothing
+  /// of another mode or family, and needs no more of the options than the family.
   virtual result<void> remove() = 0;
 };
 

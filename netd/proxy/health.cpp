@@ -43,14 +43,18 @@ private:
   int fd_;
 };
 
-result<descriptor> listen_at(std::uint16_t port) {
-  descriptor made{socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
+result<descriptor> listen_at(ip_family family, std::uint16_t port) {
+  const sa_family_t domain = family == ip_family::v4 ? AF_INET : AF_INET6;
+  descriptor made{socket(domain, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
   int yes = 1;
   setsockopt(made.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes));
-  sockaddr_in at{};
-  at.sin_family = AF_INET;
-  at.sin_port = htons(port);
-  if (bind(made.get(), reinterpret_cast<sockaddr*>(&at), sizeof(at)) != 0 // NOLINT: the C API
+  if (family == ip_family::v6)
+    setsockopt(made.get(), IPPROTO_IPV6, IPV6_V6ONLY, &yes, sizeof(yes));
+  sockaddr_in6 at{}; // without an address it is a sockaddr_in too
+  at.sin6_family = domain;
+  at.sin6_port = htons(port);
+  if (made.get() < 0
+      || bind(made.get(), reinterpret_cast<sockaddr*>(&at), sizeof(at)) != 0 // NOLINT: the C API
       || listen(made.get(), 64) != 0)
     return system_failure("listen at the health check port " + std::to_string(port), errno);
   return made;
@@ -77,13 +81,13 @@ struct health_server::state {
   };
   struct client {
     descriptor connection;
-    std::string service;
+    subject service;
     std::string asked;
     steady::time_point until;
   };
 
   std::mutex lock; // guards `services`; the thread alone has the clients
-  std::map<std::string, service> services;
+  std::map<subject, service> services;
   std::list<client> clients;
   descriptor wake{eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   bool ending = false;
@@ -107,25 +111,25 @@ struct health_server::state {
       return true;
     std::lock_guard guard{lock};
     if (auto at = services.find(c.service); at != services.end()) {
-      auto text = answer(c.service, at->second.now.endpoints);
+      auto text = answer(c.service.first, at->second.now.endpoints);
       (void)!send(c.connection.get(), text.data(), text.size(), MSG_NOSIGNAL);
     }
     return false;
   }
 
-  void accept_all(int listener, const std::string& service) {
+  void accept_all(int listener, const subject& of) {
     for (;;) {
       descriptor made{accept4(listener, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK)};
       if (made.get() < 0)
         return;
       if (clients.size() < most_clients)
-        clients.push_back({std::move(made), service, {}, steady::now() + patience});
+        clients.push_back({std::move(made), of, {}, steady::now() + patience});
     }
   }
 
   bool turn() {
     std::vector<pollfd> all{{.fd = wake.get(), .events = POLLIN, .revents = 0}};
-    std::vector<std::string> names;
+    std::vector<subject> names;
     {
       std::lock_guard guard{lock};
       if (ending)
@@ -167,10 +171,10 @@ health_server::~health_server() {
   state_->thread.join();
 }
 
-result<void> health_server::set(const std::string& service, health_port now) {
+result<void> health_server::set(const subject& of, health_port now) {
   auto& s = *state_;
   std::lock_guard guard{s.lock};
-  auto at = s.services.find(service);
+  auto at = s.services.find(of);
   if (at != s.services.end() && at->second.now.port == now.port) {
     at->second.now = now;
     return {};
@@ -182,8 +186,8 @@ result<void> health_server::set(const std::string& service, health_port now) {
   s.call();
   if (now.port == 0)
     return {};
-  OR_RETURN(auto listener, listen_at(now.port));
-  s.services.emplace(service, state::service{std::move(listener), now});
+  OR_RETURN(auto listener, listen_at(of.second, now.port));
+  s.services.emplace(of, state::service{std::move(listener), now});
   if (!s.thread.joinable())
     s.thread = std::thread{[&s] {
       while (s.turn()) {

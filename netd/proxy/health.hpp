@@ -10,13 +10,16 @@ namespace troupe::netd {
 
 class health_server {
 public:
+  /// A Service ("namespace/name") has endpoints, and so an answer, in each of its families.
+  using subject = std::pair<std::string, ip_family>;
+
   health_server();
   health_server(const health_server&) = delete;
   health_server& operator=(const health_server&) = delete;
   ~health_server();
 
-  /// From now on this is the Service's port ("namespace/name"); port 0: it has none.
-  result<void> set(const std::string& service, health_port now);
+  /// From now on this is its port; port 0: it has none.
+  result<void> set(const subject& of, health_port now);
 
 private:
   struct state;

@@ -25,14 +25,15 @@ void service_proxy::put(const std::string& service, service_routes routes) {
   ended_.merge(ended_ways(before == routes_.end() ? none : *before->second, *routes));
   if (before != routes_.end())
     departed_.merge(departed(*before->second, *routes));
-  health_ports_[service] = routes->empty() ? health_port{} : routes->front().health;
   for (const auto& [family, one] : appliers_) {
     const auto is_its = [its = family](const service_route& r) { return r.family == its; };
     std::vector<service_route> some;
     const auto all_are = std::ranges::all_of(*routes, is_its);
     if (!all_are)
       std::ranges::copy_if(*routes, std::back_inserter(some), is_its);
-    one->put(service, all_are ? *routes : some);
+    const auto& its_own = all_are ? *routes : some;
+    one->put(service, its_own);
+    health_ports_[{service, family}] = its_own.empty() ? health_port{} : its_own.front().health;
   }
   if (routes->empty())
     routes_.erase(service);
@@ -49,9 +50,15 @@ result<void> service_proxy::apply(const route_changes& changes) {
     put(service, routes);
   ours_ = true;
   CHECK_RETURN(on_each(appliers_, [](applier& a) { return a.commit(); }));
+  auto removed = remove_earlier_ ? remove_earlier_() : result<void>{};
+  if (removed)
+    remove_earlier_ = nullptr;
   waiting_.give(std::exchange(departed_, {}));
-  CHECK_RETURN(answer_health_checks());
-  return forget_ended();
+  for (const auto& done :
+       {std::move(removed), answer_health_checks(), forget_strays(), forget_ended()})
+    if (!done)
+      return done;
+  return {};
 }
 
 /// Also when one port is taken the others answer.
@@ -64,6 +71,30 @@ result<void> service_proxy::answer_health_checks() {
     at = done ? health_ports_.erase(at) : std::next(at);
   }
   return first;
+}
+
+/// Those to a way of ours that do not go to one of its endpoints.
+result<void> service_proxy::forget_strays() {
+  if (!strayed_)
+    return {};
+  std::multimap<endpoint, const endpoint_set*> ways;
+  for (const auto& [service, routes] : routes_)
+    for (const auto& r : *routes)
+      for (const auto& w : r.ways)
+        if (r.over == protocol::udp)
+          ways.emplace(endpoint{w.address, w.port}, &w.endpoints);
+  auto strays = [&](const host::udp_flow& flow) {
+    auto [first, end] = ways.equal_range({flow.destination, flow.port});
+    if (first == end)
+      std::tie(first, end) = ways.equal_range({{}, flow.port});
+    const endpoint to{flow.answerer, flow.answer_port};
+    return first != end
+           && std::none_of(first, end, [&](const auto& w) { return w.second->contains(to); });
+  };
+  if (!ways.empty())
+    CHECK_RETURN(host::forget_udp(strays));
+  strayed_ = false;
+  return {};
 }
 
 result<void> service_proxy::forget_ended() {
@@ -82,13 +113,16 @@ result<void> service_proxy::forget_ended() {
 }
 
 result<void> service_proxy::verify() {
-  return on_each(appliers_, [](applier& a) { return a.verify(); });
+  auto same = on_each(appliers_, [](applier& a) { return a.verify(); });
+  strayed_ = strayed_ || !same;
+  return same;
 }
 
 result<void> service_proxy::close() {
   if (ours_)
     CHECK_RETURN(on_each(appliers_, [](applier& a) { return a.remove(); }));
   ours_ = false;
+  strayed_ = true;
   return {};
 }
 

@@ -1,5 +1,6 @@
 // What a node reads of its machine's network: firewall rules and resolv.conf.
 #include "netd/firewall/words.hpp"
+#include "netd/proxy/iptables/chains.hpp"
 #include "runtime/host/resolv.hpp"
 #include "tests/fuzz/surfaces.hpp"
 
@@ -25,6 +26,18 @@ void run_firewalls(std::string_view bytes) {
       expect(position <= chain.rules.size(), "the jump's place is in the chain");
       expect(!firewall::opening_script(t, name, position, needs).empty(), "there is a script");
     }
+}
+
+void run_saved_rules(std::string_view bytes) {
+  for (const auto& [name, saved] : netd::iptables::read_saved(bytes)) {
+    netd::iptables::chain_table same{name, saved.entries};
+    for (const auto& [chain, rules] : saved.chains) {
+      expect(chain.starts_with(netd::iptables::own_prefix), "only our chains count as ours");
+      same.set(chain, rules);
+    }
+    same.found(saved);
+    expect(same.scripts().empty() && same.was_given(saved), "what is there is not written again");
+  }
 }
 
 void run_resolv(std::string_view bytes) {

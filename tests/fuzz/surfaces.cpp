@@ -5,7 +5,7 @@
 namespace troupe::fuzz {
 
 std::span<const surface> surfaces() {
-  static constexpr std::array<surface, 27> all{{{"json", run_json},
+  static constexpr std::array<surface, 28> all{{{"json", run_json},
                                                 {"yaml", run_yaml},
                                                 {"protobuf", run_protobuf},
                                                 {"patches", run_patches},
@@ -21,6 +21,7 @@ std::span<const surface> surfaces() {
                                                 {"objects", run_objects},
                                                 {"dns", run_dns},
                                                 {"firewalls", run_firewalls},
+                                                {"saved_rules", run_saved_rules},
                                                 {"resolv", run_resolv},
                                                 {"reviews", run_reviews},
                                                 {"tokens", run_tokens},

@@ -1,19 +1,17 @@
 #include "netd/proxy/nftables/elements.hpp"
 
 #include <algorithm>
-#include <arpa/inet.h>
 #include <array>
 #include <cstdio>
 
 namespace troupe::netd {
 namespace {
 
-/// An IPv4 address as the type of `meta priority` writes numbers: the only field that can carry an
-/// endpoint from one map to the next.
-std::string as_number(const std::string& ip) {
-  in_addr parsed{};
-  inet_pton(AF_INET, ip.c_str(), &parsed);
-  auto n = ntohl(parsed.s_addr);
+constexpr std::uint32_t least_number = 0x40000000;
+
+/// As the type of `meta priority` writes numbers: the only field that can carry an endpoint from
+/// one map to the next.
+std::string as_number(std::uint32_t n) {
   std::array<char, 16> out{};
   std::snprintf(out.data(), out.size(), "%x:%x", n >> 16U, n & 0xffffU);
   return out.data();
@@ -28,6 +26,10 @@ void append_element(std::string& list, const std::string& key, const std::string
 }
 
 } // namespace
+
+std::uint32_t affinity_number(const endpoint& e) {
+  return least_number + std::hash<std::string>{}(as_target(e)) % least_number;
+}
 
 pick_chain nft_elements::wish::chain() const {
   return {.masquerade = to.masquerade,
@@ -75,36 +77,40 @@ void nft_elements::hold_verdict(const std::string& key, const wish& w, int by) {
     hold("allowed", from + subnet, {}, by);
 }
 
-/// Clients remember an address. Should it be an endpoint with several ports, the highest counts.
-void nft_elements::hold_id(const std::string& key, const entrance& e, const std::string& ip,
-                           int by) {
-  auto last = e.slot_of.upper_bound({ip, UINT16_MAX});
-  if (last == e.slot_of.begin() || (--last)->first.ip != ip)
+void nft_elements::hold_id(const std::string& key, entrance& e, const endpoint& to, int by) {
+  if (e.served->sticky_seconds == 0)
     return;
+  auto number = by > 0 ? affinity_number(to) : e.number_of.extract(to).mapped();
+  if (by > 0) {
+    while (!e.numbers.insert(number).second)
+      number = least_number + (number + 1) % least_number;
+    e.number_of.emplace(to, number);
+  } else {
+    e.numbers.erase(number);
+  }
   const std::string prefix = door_of(e.served->to).prefix;
-  const auto id = key + " . " + as_number(ip);
+  const auto id = key + " . " + as_number(number);
   hold(prefix + "known", id, {}, by);
-  hold(prefix + "ids", id, as_target(last->first), by);
+  hold(prefix + "ids", id, as_target(to), by);
 }
 
 void nft_elements::hold_slot(const std::string& key, entrance& e, std::size_t slot, int by) {
   const auto& to = e.slots[slot];
   const bool sticky = e.served->sticky_seconds != 0;
-  if (sticky)
-    hold_id(key, e, to.ip, -1);
   if (by > 0)
     e.slot_of.emplace(to, slot);
   else
     e.slot_of.erase(to);
-  if (sticky)
-    hold_id(key, e, to.ip, 1);
   hold(slots_map(door_of(e.served->to).prefix, e.served->over, sticky),
-       key + " . " + std::to_string(slot), sticky ? as_number(to.ip) : as_target(to), by);
+       key + " . " + std::to_string(slot), sticky ? as_number(e.number_of.at(to)) : as_target(to),
+       by);
   hold("hairpin", to.ip + " . " + to.ip, {}, by);
 }
 
 void nft_elements::fill_slots(const std::string& key, entrance& e, const endpoint_set& with) {
   auto change = with.since(e.served->to.endpoints);
+  for (const auto& one : change.added)
+    hold_id(key, e, one, 1);
   auto next = change.added.begin();
   for (const auto& one : change.gone) {
     const auto hole = e.slot_of.at(one);
@@ -121,6 +127,7 @@ void nft_elements::fill_slots(const std::string& key, entrance& e, const endpoin
     }
     if (hole < e.slots.size())
       hold_slot(key, e, hole, 1);
+    hold_id(key, e, one, -1);
   }
   for (; next != change.added.end(); ++next) {
     e.slots.push_back(std::move(*next));
@@ -201,7 +208,7 @@ std::string nft_elements::change_script(const proxy_options& o) const {
   auto scripts = [&](const char* order, const auto& lists, bool verdicts) {
     for (const auto& [name, list] : lists)
       if (is_verdict_map(name) == verdicts)
-        out += order + (" element ip " + o.table) + ' ' + name + " { " + list + " }\n";
+        out += order + (" element " + table_of(o)) + ' ' + name + " { " + list + " }\n";
   };
   scripts("delete", gone, true);
   scripts("delete", gone, false);

@@ -9,6 +9,10 @@
 
 namespace troupe::netd {
 
+/// What clients with affinity remember of an endpoint, unless another of its way has that number:
+/// from 0x40000000 to 0x7fffffff, far from the priorities that packets have.
+std::uint32_t affinity_number(const endpoint& e);
+
 /// A way's endpoints fill its slots from 0 without a hole: a new one takes the slot of one that
 /// goes, or else the last one does. So one endpoint's change is a few elements at any size.
 ///
@@ -48,6 +52,8 @@ private:
     std::optional<wish> served;
     std::vector<endpoint> slots;
     std::map<endpoint, std::size_t> slot_of;
+    std::map<endpoint, std::uint32_t> number_of; // with affinity
+    std::set<std::uint32_t> numbers;
   };
   struct element {
     std::string value;
@@ -58,7 +64,7 @@ private:
   // `by` is 1 to add elements, and -1 to take the same ones back.
   void hold(const std::string& name, const std::string& key, std::string value, int by);
   void hold_verdict(const std::string& key, const wish& w, int by);
-  void hold_id(const std::string& key, const entrance& e, const std::string& ip, int by);
+  void hold_id(const std::string& key, entrance& e, const endpoint& to, int by);
   void hold_slot(const std::string& key, entrance& e, std::size_t slot, int by);
   void fill_slots(const std::string& key, entrance& e, const endpoint_set& with);
   void settle(const position& at);

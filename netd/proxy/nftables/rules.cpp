@@ -1,5 +1,7 @@
 #include "netd/proxy/nftables/rules.hpp"
 
+#include "netd/model/ranges.hpp"
+
 #include <algorithm>
 #include <array>
 #include <bit>
@@ -9,14 +11,158 @@ namespace {
 
 std::string number(std::size_t n) { return std::to_string(n); }
 
-constexpr const char* by_address = "ip daddr . ip protocol . th dport";
-constexpr const char* by_port = "ip protocol . th dport";
 constexpr std::array<door, 4> doors{{
-  {"s", "services", by_address},
-  {"n", "nodeports", by_port},
-  {"os", "outer_services", by_address},
-  {"on", "outer_nodeports", by_port},
+  {"s", "services", true},
+  {"n", "nodeports", false},
+  {"os", "outer_services", true},
+  {"on", "outer_nodeports", false},
 }};
+
+/// The words that differ between the IP families.
+struct dialect {
+  std::string ip;
+  std::string address_type;
+  std::string loopback;
+  std::string icmp;
+  std::string protocol_key;
+  /// Before intervals, where nft 1.0.6 cannot use `meta l4proto`. IPv6 packets with extension
+  /// headers therefore are in no source range.
+  std::string header_protocol;
+  /// A client and the address that it asks for. nft 1.0.6 aborts at an update whose key has more
+  /// than 16 bytes, and cannot list a map that is declared by hashes.
+  std::string client;
+  std::string client_type;
+
+  std::string source = ip + " saddr";
+  std::string destination = ip + " daddr";
+  std::string by_port = protocol_key + " . th dport";
+  std::string by_address = destination + " . " + by_port;
+};
+
+const dialect& dialect_of(const proxy_options& o) {
+  static const dialect v4{.ip = "ip",
+                          .address_type = "ipv4_addr",
+                          .loopback = "127.0.0.0/8",
+                          .icmp = "icmp",
+                          .protocol_key = "ip protocol",
+                          .header_protocol = "ip protocol",
+                          .client = "ip saddr . ip daddr",
+                          .client_type = "ip saddr . ip daddr"};
+  static const dialect v6{
+    .ip = "ip6",
+    .address_type = "ipv6_addr",
+    .loopback = "::1",
+    .icmp = "ipv6-icmp",
+    .protocol_key = "meta l4proto",
+    .header_protocol = "ip6 nexthdr",
+    .client = "jhash ip6 saddr mod 4294967295 seed 0x1 . jhash ip6 daddr mod 4294967295 seed 0x1",
+    .client_type = "numgen random mod 65536 . numgen random mod 65536"};
+  return o.family == ip_family::v4 ? v4 : v6;
+}
+
+/// The body of a table, as it is written.
+struct frame_text {
+  void declare(const std::string& what, const std::string& type) {
+    text.append("  ").append(what).append(" { type ").append(type).append("; }\n");
+  }
+  /// Empty rules are left out.
+  void chain(const char* name, const std::vector<std::string>& rules) {
+    text.append("  chain ").append(name).append(" {\n");
+    for (const auto& one : rules)
+      if (!one.empty())
+        text.append("    ").append(one).append("\n");
+    text.append("  }\n");
+  }
+  std::string text;
+};
+
+/// One rule for each.
+std::string for_ranges(const std::vector<std::string>& all, const std::string& before,
+                       const char* after) {
+  std::string out;
+  for (const auto& range : all)
+    out.append(out.empty() ? "" : "\n    ").append(before).append(" ").append(range).append(after);
+  return out;
+}
+
+std::string no_pod_to(const proxy_options& o) {
+  return "iifname != \"" + o.bridge + "\" " + dialect_of(o).destination;
+}
+
+void add_sets(frame_text& to, const proxy_options& o) {
+  const auto& ip = dialect_of(o).address_type;
+  const std::string port = "inet_proto . inet_service";
+  const auto address = ip + " . " + port;
+  const auto target = " . classid : " + ip + " . inet_service";
+  for (const auto& d : doors) {
+    const auto& key = d.by_address ? address : port;
+    to.declare(std::string{"map "} + d.verdicts, key + " : verdict");
+    to.declare(std::string{"set "} + d.prefix + "known", key + " . classid");
+    to.declare(std::string{"map "} + d.prefix + "ids", key + target);
+  }
+  to.declare("set refused", port);
+  to.declare("set refused_services", address);
+  to.declare("set guarded", address);
+  to.declare("set allowed", address + " . " + ip + "; flags interval");
+  to.declare("set hairpin", ip + " . " + ip);
+  auto exempt = o.no_masquerade;
+  exempt.insert(exempt.begin(), o.cluster_cidr);
+  to.declare("set exempt",
+             ip + "; flags interval; auto-merge; elements = { " + joined(exempt) + " }");
+}
+
+void add_translation(frame_text& to, const proxy_options& o) {
+  const auto& d = dialect_of(o);
+  const auto at_node = d.destination + " != " + d.loopback + " fib daddr type local " + d.by_port;
+  const auto from_pods = d.source + ' ' + o.cluster_cidr;
+  const auto from_others = d.source + " != " + o.cluster_cidr;
+  // Who comes from outside has ways of its own, if a Service says so.
+  to.chain("outside", {d.by_address + " vmap @outer_services", at_node + " vmap @outer_nodeports"});
+  to.chain("by_port", {at_node + " vmap @nodeports"});
+  to.chain("dispatch", {from_others + " fib saddr type != local jump outside",
+                        for_ranges(o.ceded, no_pod_to(o), " goto by_port"),
+                        d.by_address + " vmap @services", "goto by_port"});
+  // Before the rules for host ports, at -100: no pod takes a Service's node port.
+  to.chain("prerouting", {"type nat hook prerouting priority -101;", "jump dispatch"});
+  to.chain("output", {"type nat hook output priority -101;", "jump dispatch"});
+  const std::string translated = "ct status dnat ";
+  to.chain(
+    "postrouting",
+    {"type nat hook postrouting priority 100;",
+     translated + d.source + " . " + d.destination + " @hairpin masquerade",
+     translated + "meta mark & 0x4000 != 0 masquerade",
+     o.bridge_passes_by ? translated + from_pods + " oifname \"" + o.bridge + "\" masquerade" : "",
+     translated + "ct original " + d.destination + ' ' + o.service_cidr + ' ' + from_others
+       + " masquerade",
+     from_pods + ' ' + d.destination + " != @exempt fib saddr type != local masquerade"});
+}
+
+void add_refusals(frame_text& to, const proxy_options& o) {
+  const auto& d = dialect_of(o);
+  to.chain("guard", {"type filter hook prerouting priority -110;",
+                     "ct state new " + d.by_address + " @guarded " + d.destination + " . "
+                       + d.header_protocol + " . th dport . " + d.source + " != @allowed drop"});
+  to.chain("refusal", {"meta l4proto tcp reject with tcp reset",
+                       "meta l4proto != " + d.icmp + " reject", "drop"});
+  to.chain("no_service",
+           {"ct direction reply return", // to a client whose own address is in the Service range
+            o.family == ip_family::v6
+              ? "icmpv6 type { nd-router-advert, nd-neighbor-solicit, nd-neighbor-advert } return"
+              : "",
+            for_ranges(o.spared, d.destination, " return"),
+            "ct state invalid drop", // a reset would end the connection that it strayed from
+            "goto refusal"});
+  to.chain("refuse",
+           {for_ranges(o.ceded, no_pod_to(o), " return"),
+            d.destination + ' ' + o.service_cidr + " fib daddr type != local jump no_service",
+            "ct status dnat return",
+            "ct state new " + d.by_address + " @refused_services goto refusal"});
+  to.chain("forward", {"type filter hook forward priority 0;", "jump refuse"});
+  to.chain("filter_output", {"type filter hook output priority 0;", "jump refuse"});
+  to.chain("input", {"type filter hook input priority 0;", "jump refuse", "ct status dnat return",
+                     "ct state new " + d.destination + " != " + d.loopback + ' ' + d.by_port
+                       + " @refused goto refusal"});
+}
 
 std::string suffix_of(protocol over) {
   return over == protocol::tcp ? std::string{} : std::string{"_"}.append(text(over));
@@ -28,6 +174,8 @@ std::size_t step_at(std::size_t count) {
 }
 
 } // namespace
+
+std::string table_of(const proxy_options& o) { return dialect_of(o).ip + ' ' + o.table; }
 
 const door& door_of(const way& w) {
   return doors.at((w.for_outside ? 2U : 0U) + (w.address.empty() ? 1U : 0U));
@@ -59,7 +207,8 @@ std::vector<std::size_t> draws_for(std::size_t capacity) {
 std::string chain_script(const proxy_options& o, const pick_chain& c) {
   auto in = std::find_if(doors.begin(), doors.end(),
                          [&](const door& d) { return c.door == std::string_view{d.prefix}; });
-  auto table = "ip " + o.table + ' ';
+  const auto& words = dialect_of(o);
+  auto table = table_of(o) + ' ';
   auto name = c.name();
   auto out = "add chain " + table + name + "\n";
   auto rule = [&](const std::string& text) {
@@ -72,23 +221,26 @@ std::string chain_script(const proxy_options& o, const pick_chain& c) {
     rule("goto " + plain.name());
     return out;
   }
-  auto key = std::string{in->key};
+  const auto& key = in->by_address ? words.by_address : words.by_port;
+  const auto translate = "dnat " + words.ip + " to ";
   auto map = slots_map(c.door, c.over, c.sticky_seconds != 0);
   auto slot = key + " . numgen random mod ";
   auto pick = [&](std::size_t below) { return slot + number(below) + " map @" + map; };
-  auto add_slots = "add map " + table + map + " { typeof " + slot + "65536 : "; // only the type counts
+  auto add_slots =
+    "add map " + table + map + " { typeof " + slot + "65536 : "; // only the type counts
   if (c.sticky_seconds == 0) {
     // Not `th dport`: nft 1.0.6 refuses further rules for a map that has it among its data.
     const std::string over{netd::text(c.over)};
-    out += add_slots + "ip daddr . " + over + " dport; }\n";
+    out += add_slots + words.destination + " . " + over + " dport; }\n";
+    const auto head = "meta l4proto " + over + ' ' + translate;
     for (auto below : draws_for(c.capacity))
-      rule("meta l4proto " + over + " dnat ip to " + pick(below));
+      rule(head + pick(below));
     return out;
   }
   auto clients = "clients" + number(c.sticky_seconds);
-  auto client = "ip saddr . " + std::string{by_address};
+  auto client = words.client + " . " + words.by_port;
   out += add_slots + "meta priority; }\n" //
-         + "add map " + table + clients + " { typeof " + client
+         + "add map " + table + clients + " { typeof " + words.client_type + " . " + words.by_port
          + " : meta priority; size 65536; flags dynamic,timeout; timeout "
          + number(c.sticky_seconds) + "s; }\n";
   rule("meta priority set " + client + " map @" + clients);
@@ -98,7 +250,7 @@ std::string chain_script(const proxy_options& o, const pick_chain& c) {
   for (auto below : draws_for(c.capacity))
     rule(unknown + "meta priority set " + pick(below));
   rule("update @" + clients + " { " + client + " : meta priority }");
-  rule("dnat ip to " + key + " . meta priority map @" + c.door + "ids");
+  rule(translate + key + " . meta priority map @" + c.door + "ids");
   return out;
 }
 
@@ -108,74 +260,13 @@ std::string pick_chain::name() const {
 }
 
 std::string base_script(const proxy_options& o) {
-  auto table = "ip " + o.table;
-  std::string exempt = o.cluster_cidr;
-  for (const auto& range : o.no_masquerade)
-    exempt += ", " + range;
-  const std::string address = "ipv4_addr . inet_proto . inet_service";
-  const std::string port = "inet_proto . inet_service";
-  std::string sticky;
-  for (const auto& d : doors) {
-    auto key = (d.key == std::string_view{by_address} ? address : port) + " . classid";
-    sticky += std::string{"  set "} + d.prefix + "known { type " + key + "; }\n  map " + d.prefix
-              + "ids { type " + key + " : ipv4_addr . inet_service; }\n";
-  }
-  auto for_each = [](const std::vector<std::string>& ranges, const std::string& before,
-                     const char* verdict) {
-    std::string out;
-    for (const auto& range : ranges)
-      out.append("    ").append(before).append("ip daddr ").append(range).append(verdict);
-    return out;
-  };
-  const auto no_pod = "iifname != \"" + o.bridge + "\" ";
-  const auto ceded = for_each(o.ceded, no_pod, " goto by_port\n");
-  const auto unrefused = for_each(o.ceded, no_pod, " return\n");
-  const auto spared = for_each(o.spared, "", " return\n");
-  return "add table " + table + "\ndelete table " + table + "\nadd table " + table + "\n" //
-         + "table " + table + " {\n" + "  map services { type " + address + " : verdict; }\n"
-         + "  map nodeports { type " + port + " : verdict; }\n" + "  map outer_services { type "
-         + address + " : verdict; }\n" + "  map outer_nodeports { type " + port + " : verdict; }\n"
-         + "  set refused { type " + port + "; }\n" + "  set refused_services { type " + address
-         + "; }\n" + "  set guarded { type " + address + "; }\n" + "  set allowed { type " + address
-         + " . ipv4_addr; flags interval; }\n" + "  set hairpin { type ipv4_addr . ipv4_addr; }\n"
-         + sticky + "  set exempt { type ipv4_addr; flags interval; auto-merge; elements = { "
-         + exempt
-         + " } }\n"
-         // Who comes from outside has ways of its own, if a Service says so.
-         + "  chain outside {\n    " + by_address + " vmap @outer_services\n"
-         + "    ip daddr != 127.0.0.0/8 fib daddr type local " + by_port
-         + " vmap @outer_nodeports\n  }\n"
-         + "  chain by_port {\n    ip daddr != 127.0.0.0/8 fib daddr type local " + by_port
-         + " vmap @nodeports\n  }\n" + "  chain dispatch {\n    ip saddr != " + o.cluster_cidr
-         + " fib saddr type != local jump outside\n" + ceded + "    " + by_address
-         + " vmap @services\n    goto by_port\n  }\n"
-         // Before the rules for host ports, at -100: no pod takes a Service's node port.
-         + "  chain prerouting { type nat hook prerouting priority -101; jump dispatch; }\n"
-         + "  chain output { type nat hook output priority -101; jump dispatch; }\n"
-         + "  chain postrouting {\n    type nat hook postrouting priority 100;\n"
-         + "    ct status dnat ip saddr . ip daddr @hairpin masquerade\n"
-         + "    ct status dnat meta mark & 0x4000 != 0 masquerade\n"
-         + (o.bridge_passes_by ? "    ct status dnat ip saddr " + o.cluster_cidr + " oifname \""
-                                   + o.bridge + "\" masquerade\n"
-                               : "")
-         + "    ct status dnat ct original ip daddr " + o.service_cidr
-         + " ip saddr != " + o.cluster_cidr + " masquerade\n" + "    ip saddr " + o.cluster_cidr
-         + " ip daddr != @exempt fib saddr type != local masquerade\n  }\n"
-         + "  chain guard {\n    type filter hook prerouting priority -110;\n    ct state new "
-         + by_address + " @guarded " + by_address + " . ip saddr != @allowed drop\n  }\n"
-         // Not the answers to a client whose own address is in the Service range.
-         + "  chain no_service {\n    ct direction reply return\n" + spared
-         + "    meta l4proto tcp reject with tcp reset\n"
-         + "    meta l4proto != icmp reject with icmp type port-unreachable\n    drop\n  }\n"
-         + "  chain refuse {\n" + unrefused + "    ip daddr " + o.service_cidr
-         + " fib daddr type != local jump no_service\n    ct state new " + by_address
-         + " @refused_services meta l4proto tcp reject with tcp reset\n    ct state new "
-         + by_address + " @refused_services reject\n  }\n"
-         + "  chain forward { type filter hook forward priority 0; jump refuse; }\n"
-         + "  chain filter_output { type filter hook output priority 0; jump refuse; }\n"
-         + "  chain input {\n    type filter hook input priority 0; jump refuse;\n"
-         + "    ip protocol . th dport @refused meta l4proto tcp reject with tcp reset\n"
-         + "    ip protocol . th dport @refused reject\n  }\n}\n";
+  frame_text frame;
+  add_sets(frame, o);
+  add_translation(frame, o);
+  add_refusals(frame, o);
+  const auto table = "table " + table_of(o);
+  return "add " + table + "\ndelete " + table + "\nadd " + table + '\n' + table + " {\n"
+         + frame.text + "}\n";
 }
 
 } // namespace troupe::netd

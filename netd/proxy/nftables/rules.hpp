@@ -15,11 +15,14 @@
 
 namespace troupe::netd {
 
+/// With its family: "ip6 troupe".
+std::string table_of(const proxy_options& o);
+
 /// A kind of way in: by which part of a packet its way is found.
 struct door {
   const char* prefix;   // "s": the address counts, "n": only the port; "os", "on": from outside
   const char* verdicts; // the map that leads from there to a chain
-  const char* key;
+  bool by_address;
 };
 const door& door_of(const way& w);
 bool is_verdict_map(const std::string& name);

@@ -28,7 +28,7 @@ result<std::string> nft_table::run(const std::string& script) {
   const char* why = nft_ctx_get_error_buffer(context_.get());
   if (rc == 0)
     return std::string{said ? said : ""};
-  return failure{.message = "apply the nftables rules of table " + options_.table + ": "
+  return failure{.message = "apply the nftables rules of table " + table_of(options_) + ": "
                             + (why ? why : "unknown")};
 }
 
@@ -44,7 +44,7 @@ result<void> nft_table::change(const std::string& script) {
 }
 
 result<void> nft_table::remember_frame() {
-  auto table = " ip " + options_.table;
+  auto table = ' ' + table_of(options_);
   nft_ctx_output_set_flags(context_.get(), NFT_CTX_OUTPUT_TERSE);
   auto frame = run("list table" + table + "\n");
   nft_ctx_output_set_flags(context_.get(), 0);
@@ -63,7 +63,7 @@ result<void> nft_table::commit() {
   if (!stands_) {
     wanted_.lost();
     host::load_bridge_filter();
-    options_.bridge_passes_by = !host::bridged_packets_pass();
+    options_.bridge_passes_by = !host::bridged_packets_pass(options_.family);
   }
   auto script = (stands_ ? std::string{} : base_script(options_)) + wanted_.change_script(options_);
   if (!script.empty()) {
@@ -80,11 +80,11 @@ result<void> nft_table::commit() {
 
 /// Whether the kernel has what we gave it, rule by rule and element by element.
 result<void> nft_table::compare() {
-  OR_RETURN(auto text, run("list table ip " + options_.table + "\n"));
+  OR_RETURN(auto text, run("list table " + table_of(options_) + "\n"));
   auto there = read_listing(text);
   auto wrong = [&](const std::string& what) {
     return failure{.message =
-                     "somebody changed " + what + " of the nftables table " + options_.table};
+                     "somebody changed " + what + " of the nftables table " + table_of(options_)};
   };
   if (there.frame != frame_)
     return wrong("chains or rules");
@@ -99,7 +99,7 @@ result<void> nft_table::compare() {
 result<void> nft_table::verify() {
   if (!stands_)
     return {};
-  if (options_.bridge_passes_by == host::bridged_packets_pass()) {
+  if (options_.bridge_passes_by == host::bridged_packets_pass(options_.family)) {
     stands_ = false;
     return failure{.message =
                      "packets between pods of this node began or ceased to pass the rules"};
@@ -119,12 +119,15 @@ void nft_table::spare(std::vector<std::string> spared, std::vector<std::string> 
   options_.ceded = std::move(ceded);
 }
 
-bool nft_table::exists() { return run("list chain ip " + options_.table + " dispatch\n").has_value(); }
+bool nft_table::exists() {
+  return run("list chain " + table_of(options_) + " dispatch\n").has_value();
+}
 
 result<void> nft_table::remove() {
   stands_ = false;
-  auto table = "table ip " + options_.table + "\n"; // add and delete: its absence is no failure
-  CHECK_RETURN(run("add " + table + "delete " + table));
+  const auto table = "table " + table_of(options_) + "\n";
+  if (run("list tables\n").value_or("").find(table) != std::string::npos)
+    CHECK_RETURN(run("add " + table + "delete " + table)); // it may have gone meanwhile
   return {};
 }
 
