@@ -1,4 +1,5 @@
 #include "config/base/random.hpp"
+#include "netd/proxy/nftables/elements.hpp"
 #include "netd/proxy/nftables/listing.hpp"
 #include "tests/unit/netd/proxy/spaces.hpp"
 
@@ -72,6 +73,30 @@ TEST_CASE("nftables elements: slots stay dense, and one endpoint changes few ele
     }
     REQUIRE(now == fresh);
   }
+}
+
+TEST_CASE("nftables elements: endpoints with one affinity number get two, and keep them") {
+  std::map<std::uint32_t, endpoint> seen;
+  std::vector<endpoint> twins;
+  for (std::uint32_t n = 0; twins.empty(); ++n) {
+    const endpoint one{"10.244.1." + std::to_string(n >> 16U), static_cast<std::uint16_t>(n)};
+    if (const auto [at, is_new] = seen.emplace(affinity_number(one), one); !is_new)
+      twins = {at->second, one};
+  }
+  nft_elements all;
+  auto ids_with = [&](const std::vector<endpoint>& endpoints) {
+    auto route = web(endpoints);
+    route.sticky_seconds = 60;
+    all.put("default/web", {route});
+    all.applied();
+    return all.shown()["sids"];
+  };
+  ids_with({twins[0]});
+  auto both = ids_with(twins);
+  REQUIRE(both.size() == 2);
+  const auto second = ids_with({twins[1]});
+  REQUIRE(second.size() == 1);
+  CHECK(both[second.begin()->first] == second.begin()->second);
 }
 
 TEST_CASE("nftables elements: equal states need no script, a change names only what differs") {

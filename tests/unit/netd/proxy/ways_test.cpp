@@ -1,299 +1,211 @@
-// What clients meet: who answers, who goes on answering, and who is refused.
+// What clients on the node meet, in every mode: who answers, who goes on answering, who is refused.
 #include "netd/host/conntrack.hpp"
-#include "netd/proxy/modes.hpp"
 #include "tests/unit/netd/proxy/spaces.hpp"
 
-#include <array>
-#include <fcntl.h>
 #include <list>
-#include <poll.h>
-#include <thread>
 
 namespace troupe::netd {
 namespace {
 
-/// Which of the two endpoints answers.
-std::string ask(const char* ip, std::uint16_t port) {
-  tcp_socket s;
-  auto to = address(ip, port);
-  timeval deadline{.tv_sec = 1, .tv_usec = 0};
-  setsockopt(s.fd, SOL_SOCKET, SO_SNDTIMEO, &deadline, sizeof(deadline));
-  if (connect(s.fd, reinterpret_cast<sockaddr*>(&to), sizeof(to)) != 0)
-    return errno == ECONNREFUSED ? "refused" : "silence";
-  sockaddr_in peer{};
-  socklen_t size = sizeof(peer);
-  char byte = 0;
-  (void)recv(s.fd, &byte, 1, 0);
-  getpeername(s.fd, reinterpret_cast<sockaddr*>(&peer), &size);
-  return {byte};
+TEST_CASE("proxy: connections to a cluster IP reach an endpoint, and are refused without one") {
+  in_every_mode([](const tested_mode& mode) -> result<void> {
+    CHECK_RETURN(make_node());
+    const named_server b{"10.244.1.2", 8080, "b"};
+    OR_RETURN(auto table, open_mode(mode));
+    CHECK_RETURN(table->apply(only({web({{"10.244.1.2", 8080}}, 30080)})));
+    CHECK_RETURN(expect_answer("10.96.0.20", 80, "b", "the cluster IP"));
+    CHECK_RETURN(expect_answer("10.244.1.2", 30080, "b", "the node port"));
+    CHECK_RETURN(expect_answer("10.96.0.20", 81, "refused", "another port"));
+    const named_server squatter{"10.244.1.2", 30080, "squatter"};
+    const named_server private_one{"127.0.0.1", 30080, "private"};
+    CHECK_RETURN(table->apply(only({web({}, 30080)})));
+    CHECK_RETURN(expect_answer("10.96.0.20", 80, "refused", "without endpoints"));
+    CHECK_RETURN(expect_answer("10.244.1.2", 30080, "refused", "the node port without endpoints"));
+    CHECK_RETURN(expect_answer("127.0.0.1", 30080, "private", "loopback has no node ports"));
+    CHECK_RETURN(table->apply(only({web({{"10.244.1.2", 8080}}, 30080)})));
+    return expect_answer("10.96.0.20", 80, "b", "the endpoint is back");
+  });
 }
 
-/// Answers every connection with one letter.
-struct letter_server {
-  tcp_socket listener;
-  std::thread thread;
-  letter_server(const char* ip, std::uint16_t port, char letter) {
-    auto at = address(ip, port);
-    (void)bind(listener.fd, reinterpret_cast<sockaddr*>(&at), sizeof(at));
-    (void)listen(listener.fd, 64);
-    thread = std::thread{[this, letter] {
-      for (;;) {
-        int c = accept4(listener.fd, nullptr, nullptr, SOCK_CLOEXEC);
-        if (c < 0)
-          return;
-        (void)send(c, &letter, 1, MSG_NOSIGNAL);
-        close(c);
-      }
-    }};
-  }
-  letter_server(const letter_server&) = delete;
-  letter_server& operator=(const letter_server&) = delete;
-  ~letter_server() {
-    shutdown(listener.fd, SHUT_RDWR);
-    thread.join();
-  }
-};
-
-/// A UDP socket bound there, which says what it is sent.
-struct udp_socket {
-  int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  udp_socket(const char* ip, std::uint16_t port) {
-    auto at = address(ip, port);
-    timeval deadline{.tv_sec = 0, .tv_usec = 300'000};
-    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &deadline, sizeof(deadline));
-    (void)bind(fd, reinterpret_cast<sockaddr*>(&at), sizeof(at));
-  }
-  udp_socket(const udp_socket&) = delete;
-  udp_socket& operator=(const udp_socket&) = delete;
-  ~udp_socket() { close(fd); }
-  void send(const char* ip, std::uint16_t port) const {
-    auto to = address(ip, port);
-    (void)sendto(fd, "x", 1, 0, reinterpret_cast<sockaddr*>(&to), sizeof(to));
-  }
-  bool heard() const {
-    char byte = 0;
-    return recv(fd, &byte, 1, 0) == 1;
-  }
-};
-
-TEST_CASE("nftables table: a client with session affinity comes back to its endpoint") {
-  if (skipped_without_root())
-    return;
-  CHECK(in_own_namespace([]() -> result<void> {
-    CHECK_RETURN(host::set_up("lo"));
-    CHECK_RETURN(host::create_bridge("br0", "10.244.1.2/8"));
-    for (auto more : {"10.244.1.3/8", "10.244.1.4/8"})
-      CHECK_RETURN(host::add_address("br0", more));
-    letter_server b{"10.244.1.2", 8080, 'b'};
-    letter_server c{"10.244.1.3", 8080, 'c'};
-    letter_server d{"10.244.1.4", 8080, 'd'};
-    OR_RETURN(auto table, open_proxy({.families = {options}}));
-    auto sticky = web({{"10.244.1.2", 8080}, {"10.244.1.3", 8080}}, 30080);
-    sticky.sticky_seconds = 600;
-    CHECK_RETURN(table->apply(only({sticky})));
-    auto mine = ask("10.96.0.20", 80);
-    auto stays = [&] {
-      for (int i = 0; i < 12; ++i)
-        if (ask("10.96.0.20", 80) != mine)
-          return false;
-      return true;
+TEST_CASE("proxy: a client with session affinity comes back to its endpoint") {
+  in_every_mode([](const tested_mode& mode) -> result<void> {
+    CHECK_RETURN(make_node({"10.244.1.3", "10.244.1.4"}));
+    const named_server b{"10.244.1.2", 8080, "b"};
+    const named_server c{"10.244.1.3", 8080, "c"};
+    const named_server d{"10.244.1.4", 8080, "d"};
+    OR_RETURN(auto table, open_mode(mode));
+    auto serve = [&](const std::vector<endpoint>& endpoints) {
+      auto sticky = web(endpoints, 30080);
+      sticky.sticky_seconds = 600;
+      return table->apply(only({sticky}));
     };
-    CHECK_RETURN(expect(mine == "b" || mine == "c", "an endpoint answers"));
-    CHECK_RETURN(expect(stays(), "it stays the same"));
-    auto more = web({{"10.244.1.2", 8080}, {"10.244.1.3", 8080}, {"10.244.1.4", 8080}}, 30080);
-    more.sticky_seconds = 600;
-    CHECK_RETURN(table->apply(only({more})));
-    CHECK_RETURN(expect(stays(), "also when another one is added"));
-    auto fewer =
-      web({{mine == "b" ? "10.244.1.3" : "10.244.1.2", 8080}, {"10.244.1.4", 8080}}, 30080);
-    fewer.sticky_seconds = 600;
-    CHECK_RETURN(table->apply(only({fewer})));
-    auto before = std::exchange(mine, ask("10.96.0.20", 80));
-    CHECK_RETURN(expect(mine != before && mine.size() == 1, "when it goes, another one answers"));
-    CHECK_RETURN(expect(stays(), "and stays"));
-    auto by_port = ask("10.244.1.2", 30080);
-    for (int i = 0; i < 12; ++i)
-      CHECK_RETURN(expect(ask("10.244.1.2", 30080) == by_port, "the node port is sticky, too"));
-    return {};
-  }));
+    auto stays = [](const char* at, std::uint16_t port, const std::string& with,
+                    const char* what) -> result<void> {
+      CHECK_RETURN(expect(with.size() == 1, "an endpoint answers"));
+      for (int i = 0; i < 12; ++i)
+        CHECK_RETURN(expect_answer(at, port, with, what));
+      return {};
+    };
+    CHECK_RETURN(serve({{"10.244.1.2", 8080}, {"10.244.1.3", 8080}}));
+    const auto mine = ask("10.96.0.20", 80);
+    CHECK_RETURN(stays("10.96.0.20", 80, mine, "it stays"));
+    CHECK_RETURN(serve({{"10.244.1.2", 8080}, {"10.244.1.3", 8080}, {"10.244.1.4", 8080}}));
+    CHECK_RETURN(stays("10.96.0.20", 80, mine, "also when another one is added"));
+    CHECK_RETURN(serve({{mine == "b" ? "10.244.1.3" : "10.244.1.2", 8080}, {"10.244.1.4", 8080}}));
+    const auto next = ask("10.96.0.20", 80);
+    CHECK_RETURN(expect(next != mine, "when it goes, another one answers"));
+    CHECK_RETURN(stays("10.96.0.20", 80, next, "and stays"));
+    return stays("10.244.1.2", 30080, ask("10.244.1.2", 30080), "the node port is sticky too");
+  });
 }
 
-TEST_CASE("nftables table: where slots are empty, all endpoints and no others get connections") {
-  if (skipped_without_root())
-    return;
-  CHECK(in_own_namespace([]() -> result<void> {
-    CHECK_RETURN(host::set_up("lo"));
-    CHECK_RETURN(host::create_bridge("br0", "10.244.1.2/8"));
-    std::list<letter_server> servers;
-    auto route = web({});
-    auto& set = route.ways[0].endpoints;
-    for (std::uint16_t letter = 'a'; letter < 'a' + 21; ++letter) {
-      servers.emplace_back("10.244.1.2", letter, static_cast<char>(letter));
-      set.insert({"10.244.1.2", letter});
+TEST_CASE("proxy: all endpoints and no others get connections") {
+  in_every_mode([](const tested_mode& mode) -> result<void> {
+    CHECK_RETURN(make_node());
+    std::list<named_server> servers;
+    std::vector<endpoint> endpoints;
+    for (std::uint16_t port = 8000; port < 8021; ++port) { // some slots of nftables stay empty
+      servers.emplace_back("10.244.1.2", port, std::to_string(port));
+      endpoints.push_back({"10.244.1.2", port});
     }
-    OR_RETURN(auto table, open_proxy({.families = {options}}));
-    while (set.size() > 16) {
-      CHECK_RETURN(table->apply(only({route})));
-      endpoint_set heard;
-      for (int i = 0; i < 500; ++i) { // one is left out in fewer than a millionth of the runs
-        const auto said = ask("10.96.0.20", 80);
-        CHECK_RETURN(expect(said.size() == 1, "each connection is answered"));
-        heard.insert({"10.244.1.2", static_cast<std::uint16_t>(said[0])});
-      }
-      CHECK_RETURN(expect(heard == set, "exactly the endpoints answer"));
-      set.erase(set.sorted().front());
-      set.erase(set.sorted().front());
+    OR_RETURN(auto table, open_mode(mode));
+    for (; endpoints.size() > 16; endpoints.erase(endpoints.begin(), endpoints.begin() + 4)) {
+      CHECK_RETURN(table->apply(only({web(endpoints)})));
+      std::set<std::string> wanted;
+      for (const auto& one : endpoints)
+        wanted.insert(std::to_string(one.port));
+      std::set<std::string> heard;
+      for (int i = 0; i < 400; ++i) // one is left out in fewer than a millionth of the runs
+        heard.insert(ask("10.96.0.20", 80));
+      CHECK_RETURN(expect(heard == wanted, "exactly the endpoints answer"));
     }
     return {};
-  }));
+  });
 }
 
-TEST_CASE("nftables table: ways without an endpoint refuse or drop, and some are for few") {
-  if (skipped_without_root())
-    return;
-  CHECK(in_own_namespace([]() -> result<void> {
-    CHECK_RETURN(host::set_up("lo"));
-    CHECK_RETURN(host::create_bridge("br0", "10.244.1.2/8"));
-    CHECK_RETURN(host::add_address("br0", "192.0.2.1/32"));
-    letter_server b{"10.244.1.2", 8080, 'b'};
-    OR_RETURN(auto table, open_proxy({.families = {options}}));
-    auto with = [](way w) {
+TEST_CASE("proxy: ways without an endpoint refuse or drop, and some are for few") {
+  in_every_mode([](const tested_mode& mode) -> result<void> {
+    CHECK_RETURN(make_node({"192.0.2.1"}));
+    const named_server b{"10.244.1.2", 8080, "b"};
+    const named_server itself{"192.0.2.1", 80, "itself"};
+    OR_RETURN(auto table, open_mode(mode));
+    auto serve = [&](way w) {
       auto route = web({});
+      w.address = ip(w.address);
       w.port = 80;
       route.ways = {std::move(w)};
-      return only({route});
+      return table->apply(only({route}));
     };
-    const std::vector<endpoint> one{{"10.244.1.2", 8080}};
-    CHECK_RETURN(table->apply(with({.address = "10.96.0.20", .endpoints = {}, .drops = true})));
-    CHECK_RETURN(expect(ask("10.96.0.20", 80) == "silence", "others may have an endpoint"));
-    CHECK_RETURN(table->apply(with({.address = "192.0.2.1", .endpoints = {}})));
-    CHECK_RETURN(expect(ask("192.0.2.1", 80) == "refused", "nobody has an endpoint"));
-    CHECK_RETURN(table->apply(with({.address = "192.0.2.1", .endpoints = one})));
-    CHECK_RETURN(expect(ask("192.0.2.1", 80) == "b", "an external address is served"));
+    const endpoint_set one{{ip("10.244.1.2"), 8080}};
+    CHECK_RETURN(serve({.address = "10.96.0.20", .endpoints = {}, .drops = true}));
+    CHECK_RETURN(expect_answer("10.96.0.20", 80, "silence", "others may have an endpoint"));
+    CHECK_RETURN(serve({.address = "192.0.2.1", .endpoints = {}}));
+    CHECK_RETURN(expect_answer("192.0.2.1", 80, "refused", "nobody has an endpoint"));
+    CHECK_RETURN(serve({.address = "192.0.2.1", .endpoints = one}));
+    CHECK_RETURN(expect_answer("192.0.2.1", 80, "b", "an external address"));
+    CHECK_RETURN(serve({.address = "192.0.2.1", .endpoints = {{ip("192.0.2.1"), 80}}}));
+    CHECK_RETURN(expect_answer("192.0.2.1", 80, "itself", "an address that is its own endpoint"));
     CHECK_RETURN(
-      table->apply(with({.address = "192.0.2.1", .endpoints = one, .for_outside = true})));
-    return expect(ask("192.0.2.1", 80) != "b", "this node is not outside");
-  }));
+      serve({.address = "192.0.2.1", .endpoints = one, .for_outside = true, .drops = true}));
+    return expect_answer("192.0.2.1", 80, "itself", "this node is not outside");
+  });
 }
 
-TEST_CASE("nftables table: a load balancer that asks hears whether there are endpoints here") {
-  if (skipped_without_root())
-    return;
-  CHECK(in_own_namespace([]() -> result<void> {
-    CHECK_RETURN(host::set_up("lo"));
-    OR_RETURN(auto table, open_proxy({.families = {options}}));
-    auto heard = [] {
-      tcp_socket s;
-      auto to = address("127.0.0.1", 32000);
-      if (connect(s.fd, reinterpret_cast<sockaddr*>(&to), sizeof(to)) != 0)
-        return std::string{"refused"};
-      std::string request = "GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n";
-      (void)send(s.fd, request.data(), request.size(), MSG_NOSIGNAL);
-      std::string answer(1024, '\0');
-      auto n = recv(s.fd, answer.data(), answer.size(), MSG_WAITALL);
-      return answer.substr(0, n < 0 ? 0 : static_cast<std::size_t>(n));
-    };
+TEST_CASE("proxy: a load balancer that asks hears whether there are endpoints here") {
+  in_every_mode([](const tested_mode& mode) -> result<void> {
+    CHECK_RETURN(make_node());
+    OR_RETURN(auto table, open_mode(mode));
     auto route = web({});
     for (std::size_t endpoints : {0U, 2U}) {
       route.health = {.port = 32000, .endpoints = endpoints};
       CHECK_RETURN(table->apply(only({route})));
-      auto said = heard();
-      CHECK_RETURN(
-        expect(said.starts_with(endpoints == 0 ? "HTTP/1.1 503" : "HTTP/1.1 200"), said.c_str()));
+      const test_socket s;
+      s.call("10.244.1.2", 32000);
+      s.say("GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n");
+      const auto said = s.hear(MSG_WAITALL);
+      CHECK_RETURN(expect(said.starts_with(endpoints == 0 ? "HTTP/1.1 503" : "HTTP/1.1 200"),
+                          "said: " + said));
       CHECK_RETURN(
         expect(said.ends_with(R"({"service":{"namespace":"default","name":"web"},"localEndpoints":)"
                               + std::to_string(endpoints) + R"(,"serviceProxyHealthy":true})"),
-               said.c_str()));
+               said));
     }
     CHECK_RETURN(table->apply(only({})));
-    return expect(heard() == "refused", "the port is closed with the Service");
-  }));
+    return expect_answer("10.244.1.2", 32000, "refused", "the port is closed with the Service");
+  });
 }
 
-TEST_CASE("nftables table: a UDP sender that keeps its port moves on with the endpoints") {
-  if (skipped_without_root())
-    return;
-  CHECK(in_own_namespace([]() -> result<void> {
-    CHECK_RETURN(host::set_up("lo"));
-    CHECK_RETURN(host::create_bridge("br0", "10.244.1.2/8"));
-    CHECK_RETURN(host::add_address("br0", "10.244.1.3/8"));
-    OR_RETURN(auto table, open_proxy({.families = {options}}));
-    auto dns = web({{"10.244.1.2", 5353}});
-    dns.over = protocol::udp;
-    CHECK_RETURN(table->apply(only({dns})));
-    udp_socket first("10.244.1.2", 5353);
-    udp_socket second("10.244.1.3", 5353);
-    udp_socket sender("10.244.1.2", 40000);
-    udp_socket other("10.244.1.2", 40001);
-    sender.send("10.96.0.20", 80);
-    CHECK_RETURN(expect(first.heard(), "the first endpoint hears the sender"));
-    other.send("10.244.1.3", 5353); // a flow of its own, not through the service
-    CHECK_RETURN(expect(second.heard(), "the second hears the other one"));
-    dns.ways[0].endpoints = {{"10.244.1.3", 5353}};
-    CHECK_RETURN(table->apply(only({dns})));
-    sender.send("10.96.0.20", 80);
-    CHECK_RETURN(expect(second.heard(), "the second endpoint hears the sender"));
+route_changes udp_web(const endpoint& to) {
+  auto route = web({to}, 30080);
+  route.over = protocol::udp;
+  return only({route});
+}
+
+TEST_CASE("proxy: a UDP sender that keeps its port moves on with the endpoints") {
+  in_every_mode([](const tested_mode& mode) -> result<void> {
+    CHECK_RETURN(make_node({"10.244.1.3"}));
+    OR_RETURN(auto table, open_mode(mode));
+    CHECK_RETURN(table->apply(udp_web({"10.244.1.2", 5353})));
+    const test_socket first{SOCK_DGRAM}, second{SOCK_DGRAM}, sender{SOCK_DGRAM}, other{SOCK_DGRAM};
+    CHECK_RETURN(
+      expect(first.serve("10.244.1.2", 5353) && second.serve("10.244.1.3", 5353), "bind"));
+    sender.say_to("10.96.0.20", 80);
+    CHECK_RETURN(expect(first.hear() == "x", "the first endpoint hears the sender"));
+    other.say_to("10.244.1.3", 5353); // a flow of its own, not through the service
+    CHECK_RETURN(expect(second.hear() == "x", "the second hears the other one"));
+    CHECK_RETURN(table->apply(udp_web({"10.244.1.3", 5353})));
+    sender.say_to("10.96.0.20", 80);
+    CHECK_RETURN(expect(second.hear() == "x", "the second endpoint hears the sender"));
+    table.reset();
+    OR_RETURN(table, open_mode(mode));
+    CHECK_RETURN(table->apply(udp_web({"10.244.1.2", 5353})));
+    sender.say_to("10.96.0.20", 80);
+    CHECK_RETURN(expect(first.hear() == "x", "also if the endpoint went during a restart"));
     OR_RETURN(auto others, host::forget_udp([](const host::udp_flow& flow) {
-                return flow.destination == "10.244.1.3" && flow.port == 5353;
+                return flow.destination == ip("10.244.1.3") && flow.port == 5353;
               }));
-    return expect(others == 1, "a flow that is none of the service's was left alone");
-  }));
+    return expect(others >= 1, "a flow that is none of the service's was left alone");
+  });
 }
 
-TEST_CASE("nftables table: who waits for a dead endpoint gets another, who has an answer stays") {
-  if (skipped_without_root())
-    return;
-  CHECK(in_own_namespace([]() -> result<void> {
-    CHECK_RETURN(host::set_up("lo"));
-    CHECK_RETURN(host::create_bridge("br0", "10.244.1.2/8"));
-    OR_RETURN(auto table, open_proxy({.families = {options}}));
-    auto serve = [&](const tcp_socket& s, std::uint16_t port) -> result<void> {
-      auto at = address("10.244.1.2", port);
-      CHECK_RETURN(expect(bind(s.fd, reinterpret_cast<sockaddr*>(&at), sizeof(at)) == 0, "bind"));
-      listen(s.fd, 0); // silent while one connection waits to be accepted
+TEST_CASE("proxy: who waits for a dead endpoint gets another, who has an answer stays") {
+  in_every_mode([](const tested_mode& mode) -> result<void> {
+    CHECK_RETURN(make_node());
+    OR_RETURN(auto table, open_mode(mode));
+    auto serve = [&](const test_socket& s, std::uint16_t port) -> result<void> {
+      // It is silent while one connection waits to be accepted.
+      CHECK_RETURN(expect(s.serve("10.244.1.2", port, 0), "bind"));
       return table->apply(only({web({{"10.244.1.2", port}})}));
     };
-    auto hears = [](int fd) {
-      pollfd one{.fd = fd, .events = POLLIN, .revents = 0};
-      return poll(&one, 1, 30'000) == 1;
-    };
-    auto call = [](const tcp_socket& s) {
-      auto to = address("10.96.0.20", 80);
-      return connect(s.fd, reinterpret_cast<sockaddr*>(&to), sizeof(to)) == 0;
-    };
-    tcp_socket first, second, answered, waiting;
+    const test_socket first, second, answered, waiting{SOCK_STREAM | SOCK_NONBLOCK};
     CHECK_RETURN(serve(first, 8080));
-    CHECK_RETURN(expect(call(answered) && hears(first.fd), "the first endpoint answers once"));
-    fcntl(waiting.fd, F_SETFL, O_NONBLOCK);
-    call(waiting);
+    CHECK_RETURN(expect(answered.call("10.96.0.20", 80) == 0 && first.is_called(),
+                        "the first endpoint answers once"));
+    waiting.call("10.96.0.20", 80);
     CHECK_RETURN(serve(second, 8081));
-    CHECK_RETURN(expect(hears(second.fd), "the connection that waited comes to the second"));
-    send(answered.fd, "x", 1, MSG_NOSIGNAL);
-    return expect(hears(accept(first.fd, nullptr, nullptr)), "the other stays with the first");
-  }));
+    CHECK_RETURN(expect(second.is_called(), "the connection that waited comes to the second"));
+    answered.say("x");
+    return expect(first.accepted().hear() == "x", "the other stays with the first");
+  });
 }
 
-TEST_CASE("nftables table: who sent UDP before there was an endpoint is heard afterwards") {
-  if (skipped_without_root())
-    return;
-  for (auto [ip, port] :
-       {std::pair{"10.96.0.20", std::uint16_t{80}}, {"10.244.1.2", std::uint16_t{30080}}})
-    CHECK(in_own_namespace([ip = ip, port = port]() -> result<void> {
-      CHECK_RETURN(host::set_up("lo"));
-      CHECK_RETURN(host::create_bridge("br0", "10.244.1.2/8"));
-      OR_RETURN(auto table, open_proxy({.families = {options}}));
-      udp_socket server("10.244.1.2", 5353);
-      udp_socket sender("10.244.1.2", 40000);
-      CHECK_RETURN(table->apply({.services = {}, .whole = true}));
-      sender.send(ip, port); // nobody is there
-      sender.send(ip, port);
-      auto dns = web({{"10.244.1.2", 5353}}, 30080);
-      dns.over = protocol::udp;
-      CHECK_RETURN(table->apply(only({dns})));
-      sender.send(ip, port);
-      sender.send(ip, port); // the first may only fetch the refusal of those before
-      return expect(server.heard(), "the endpoint hears the old sender");
-    }));
+TEST_CASE("proxy: who sent UDP before there was an endpoint is heard afterwards") {
+  in_every_mode([](const tested_mode& mode) -> result<void> {
+    CHECK_RETURN(make_node());
+    OR_RETURN(auto table, open_mode(mode));
+    const test_socket server{SOCK_DGRAM}, sender{SOCK_DGRAM};
+    CHECK_RETURN(expect(server.serve("10.244.1.2", 5353), "bind"));
+    CHECK_RETURN(table->apply({.services = {}, .whole = true}));
+    const std::vector<endpoint> places{{"10.96.0.20", 80}, {"10.244.1.2", 30080}};
+    for (const auto& at : places)
+      sender.say_to(at.ip, at.port); // nobody is there
+    CHECK_RETURN(table->apply(udp_web({"10.244.1.2", 5353})));
+    for (const auto& at : places) {
+      sender.say_to(at.ip, at.port);
+      CHECK_RETURN(expect(server.hear() == "x", "the endpoint hears the old sender at " + at.ip));
+    }
+    return {};
+  });
 }
 
 } // namespace

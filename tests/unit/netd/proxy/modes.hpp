@@ -1,0 +1,44 @@
+// The proxy modes, as one table for all tests with real packets.
+#pragma once
+
+#include "netd/proxy/modes.hpp"
+
+namespace troupe::netd {
+
+struct tested_mode {
+  std::string name;
+  proxy_choice choice; // without families
+  /// Shell commands that damage the rules for `web`. $ip is ip or ip6, and $web its address.
+  std::vector<std::string> damages;
+  std::string harmless;  // changes somebody else's rules
+  bool optional = false; // it is skipped on a machine that refuses it
+};
+
+inline tested_mode nftables_mode() {
+  return {"nftables",
+          {},
+          {"nft flush chain $ip troupe dispatch", "nft add rule $ip troupe s1 drop",
+           "nft delete element $ip troupe services { $web . tcp . 80 }",
+           "nft add element $ip troupe refused { tcp . 99 }", "nft flush set $ip troupe exempt",
+           "nft add chain $ip troupe x", "nft delete table $ip troupe"},
+          "nft 'add table ip others; delete table ip others'"};
+}
+
+inline tested_mode iptables_mode(iptables::back_end by) {
+  const std::string variant = by == iptables::back_end::nft ? "-nft" : "-legacy";
+  const auto run = "${ip}tables" + variant + " --wait ";
+  return {"iptables" + variant,
+          {.kind = proxy_kind::iptables, .iptables_back_end = by},
+          {run + "-t nat -F", run + "-F", run + "-t nat -D OUTPUT -j TROUPE_DISPATCH",
+           run + "-t nat -A OUTPUT -j TROUPE_DISPATCH", run + "-I TROUPE_REFUSE -j DROP",
+           run + "-t nat -R TROUPE_SERVICES 1 -d $web -j ACCEPT", run + "-N TROUPE_X",
+           run + "-t nat -F; " + run + "-t nat -X"},
+          run + "-I FORWARD -i docker0 -j ACCEPT",
+          by == iptables::back_end::legacy};
+}
+
+inline const std::vector<tested_mode> tested_modes{nftables_mode(),
+                                                   iptables_mode(iptables::back_end::nft),
+                                                   iptables_mode(iptables::back_end::legacy)};
+
+} // namespace troupe::netd
