@@ -1,4 +1,4 @@
-foreach(part host model proxy podnet firewall upkeep dns balancer)
+foreach(part host apart model proxy podnet firewall upkeep dns balancer)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt)
     add_subdirectory(${part})
   endif()

@@ -4,4 +4,4 @@ troupe_module(netd_dns SOURCES message.cpp wire.cpp objects.cpp zone.cpp cache.c
 target_link_libraries(netd_dns PRIVATE ${LDNS})
 
 troupe_module(netd_dns_server SOURCES exchange.cpp server.cpp orders.cpp apart.cpp apart_server.cpp
-  USES netd_dns LINKS Threads::Threads)
+  USES netd_dns netd_apart LINKS Threads::Threads)

@@ -1,52 +1,12 @@
 #include "netd/dns/orders.hpp"
 
-#include "config/base/invariant.hpp"
-
-#include <cstring>
+#include "netd/apart/packing.hpp"
 
 namespace troupe::dns {
 namespace {
 
-/// Writes or reads, so that each type names its members once.
-struct packing {
-  bool reads = false;
-  std::string out{};
-  std::string_view in{};
-
-  void bytes(void* at, std::size_t size) {
-    if (!reads) {
-      out.append(static_cast<const char*>(at), size);
-      return;
-    }
-    invariant(size <= in.size(), "an order to the DNS server is whole");
-    std::memcpy(at, in.data(), size);
-    in.remove_prefix(size);
-  }
-  template <class... T> void operator()(T&... all) { (one(all), ...); }
-  template <class T> void length_of(T& many) {
-    auto size = many.size();
-    one(size);
-    many.resize(size);
-  }
-
-  template <class T>
-  requires std::is_arithmetic_v<T>
-  void one(T& x) { bytes(&x, sizeof x); }
-  void one(std::string& x) {
-    length_of(x);
-    bytes(x.data(), x.size());
-  }
-  template <class T> void one(std::vector<T>& x) {
-    length_of(x);
-    for (auto& element : x)
-      one(element);
-  }
-  template <class T> void one(std::optional<T>& x) {
-    bool is_there = x.has_value();
-    one(is_there);
-    if (is_there)
-      one(x ? *x : x.emplace());
-  }
+struct packing : apart::packing<packing> {
+  using apart::packing<packing>::one;
   template <class T> void one(std::pair<object_key, T>& x) {
     (*this)(x.first.ns, x.first.object, x.second);
   }
@@ -75,17 +35,14 @@ struct packing {
 
 std::string packed(order what) {
   packing to;
-  std::uint64_t length = 0;
   auto kind = what.index();
-  to(length, kind);
+  to(kind);
   std::visit(to, what);
-  length = to.out.size() - sizeof length;
-  std::memcpy(to.out.data(), &length, sizeof length);
-  return std::move(to.out);
+  return apart::framed(std::move(to.out));
 }
 
 order unpacked(std::string_view bytes) {
-  packing from{.reads = true, .in = bytes};
+  packing from{{.reads = true, .in = bytes}};
   std::size_t kind = 0;
   from(kind);
   const order kinds[] = {commission{}, changes<service>{}, changes<slice>{}, forwarding{}};

@@ -1,21 +1,14 @@
 // What a node tells its DNS server, as bytes. Both are the same program. Inside netd/dns only.
 #pragma once
 
-#include "netd/dns/server.hpp"
+#include "netd/apart/handover.hpp"
+#include "netd/dns/apart.hpp"
 
 #include <variant>
 
 namespace troupe::dns {
 
-/// The descriptors that the server is started with.
-enum handed : int {
-  orders_fd = 3,
-  udp_fd,
-  tcp_fd,
-  meeting_fd,     // listens: who connects gets these three, and may then send a byte to end it
-  counters_fd,    // memory
-  predecessor_fd, // connected to its meeting_fd; closed if there is none
-};
+inline constexpr apart::kind server_kind{apart_word.data(), "troupe-dns", "the DNS server", "DNS"};
 
 /// The first order.
 struct commission {
