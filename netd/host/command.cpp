@@ -88,9 +88,13 @@ result<std::string> output_of(std::vector<std::string> words, const std::string&
   posix_spawn_file_actions_adddup2(&files, out.fd, STDOUT_FILENO);
   posix_spawn_file_actions_adddup2(&files, errors.fd, STDERR_FILENO);
   posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
+  posix_spawnattr_t how;
+  posix_spawnattr_init(&how); // its mask is empty: this process blocks SIGTERM, and a child must not
+  posix_spawnattr_setflags(&how, POSIX_SPAWN_SETSIGMASK);
   pid_t child = 0;
-  const int error = posix_spawn(&child, program.c_str(), &files, nullptr, pointers_to(words).data(),
+  const int error = posix_spawn(&child, program.c_str(), &files, &how, pointers_to(words).data(),
                                 pointers_to(environment).data());
+  posix_spawnattr_destroy(&how);
   posix_spawn_file_actions_destroy(&files);
   if (error != 0)
     return system_failure("run " + name, error);
