@@ -23,9 +23,10 @@ struct bgp_options {
   std::uint16_t port = 179;                     // bgpPort: TCP, the same on all nodes
   std::string password_file{};                  // bgpPasswordFile
   std::string program = "bird";
-  duration gather = 1s;    // the least time between two reloads, or starts, of BIRD
-  duration period = 10s;   // BIRD is asked so often how its sessions are
-  duration patience = 30s; // a session that is down for so long is a finding
+  duration gather = 1s;         // the least time between two reloads, or starts, of BIRD
+  duration period = 10s;        // BIRD is asked so often how its sessions are
+  duration patience = 30s;      // a session that is down for so long is a finding
+  duration answer_within = 20s; // a BIRD that takes longer is replaced
 };
 
 } // namespace troupe::netd
