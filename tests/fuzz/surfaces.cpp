@@ -5,7 +5,7 @@
 namespace troupe::fuzz {
 
 std::span<const surface> surfaces() {
-  static constexpr std::array<surface, 28> all{{{"json", run_json},
+  static constexpr std::array<surface, 29> all{{{"json", run_json},
                                                 {"yaml", run_yaml},
                                                 {"protobuf", run_protobuf},
                                                 {"patches", run_patches},
@@ -23,6 +23,7 @@ std::span<const surface> surfaces() {
                                                 {"firewalls", run_firewalls},
                                                 {"saved_rules", run_saved_rules},
                                                 {"resolv", run_resolv},
+                                                {"overlay", run_overlay},
                                                 {"reviews", run_reviews},
                                                 {"tokens", run_tokens},
                                                 {"machine_settings", run_machine_settings},

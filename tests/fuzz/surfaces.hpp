@@ -54,6 +54,7 @@ void run_variables(std::string_view bytes);
 void run_firewalls(std::string_view bytes);
 void run_saved_rules(std::string_view bytes);
 void run_resolv(std::string_view bytes);
+void run_overlay(std::string_view bytes);
 void run_trace(std::string_view bytes);
 
 } // namespace troupe::fuzz
