@@ -1,6 +1,7 @@
 // Troupe's chains in one table of iptables, and how they differ from what the kernel has. Pure.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -38,7 +39,7 @@ public:
   void found(saved_table there);
   /// For `iptables-restore --noflush`, in turn; none when nothing differs. Each is a transaction.
   /// A second one begins only after `most_lines`; then chains come before those that lead to them.
-  std::vector<std::string> scripts(std::size_t most_lines = 20'000) const;
+  std::vector<std::string> scripts(std::size_t most_lines = SIZE_MAX) const;
   /// The kernel has taken all scripts.
   void applied();
   /// Whether that is what the kernel was given.

@@ -87,7 +87,8 @@ result<void> driver::commit() {
     wanted_.found(saved);
     right_at_ = before;
   }
-  const auto scripts = wanted_.take_scripts();
+  // A run of the nft back end costs the square of its chains, one of the legacy the whole table.
+  const auto scripts = wanted_.take_scripts(by_ == back_end::nft ? 5000 : 200'000);
   stands_ = false;
   written_ = true;
   CHECK_RETURN(restore(scripts));

@@ -131,13 +131,13 @@ void rules::found(std::string_view saved) {
     one->found(std::move(tables[one->name()]));
 }
 
-std::vector<std::string> rules::take_scripts() {
+std::vector<std::string> rules::take_scripts(std::size_t most_lines) {
   std::vector<std::string> out;
   hairpin_.write(nat_.chains);
   for (auto* one : {&nat_, &filter_}) { // filter refuses what nat has not translated
     for (auto& door : one->doors)
       door.write(one->chains);
-    std::ranges::move(one->chains.scripts(), std::back_inserter(out));
+    std::ranges::move(one->chains.scripts(most_lines), std::back_inserter(out));
     one->chains.applied();
   }
   return out;

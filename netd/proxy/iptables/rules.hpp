@@ -21,8 +21,8 @@ public:
 
   /// The kernel has what iptables-save printed, whatever it was told. Comes before `take_scripts`.
   void found(std::string_view saved);
-  /// For `iptables-restore --noflush`, in turn; none when nothing differs. They count as applied.
-  std::vector<std::string> take_scripts();
+  /// See chain_table::scripts. They count as applied.
+  std::vector<std::string> take_scripts(std::size_t most_lines = SIZE_MAX);
   /// The first table that is not as the scripts have made it; empty: none.
   std::string changed_table(std::string_view saved) const;
 

@@ -14,7 +14,7 @@ struct modelled_table {
     chains.found({});
   }
 
-  void commit(std::size_t most_lines = 20'000) {
+  void commit(std::size_t most_lines = SIZE_MAX) {
     for (const auto& script : chains.scripts(most_lines)) {
       const auto done = packets::load_iptables(k, script);
       REQUIRE_MESSAGE(done.has_value(), (done ? "" : done.error().message));

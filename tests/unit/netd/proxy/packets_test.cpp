@@ -145,6 +145,27 @@ TEST_CASE("packets: the model finds planted faults") {
   }
 }
 
+TEST_CASE("packets: the model finds an applier that misses a change") {
+  class forgetful final : public subject {
+  public:
+    explicit forgetful(const proxy_options& o) : real_(o, {}) {}
+    void put(const std::string& service, const std::vector<service_route>& routes) override {
+      if (++calls_ % 20 != 0)
+        real_.put(service, routes);
+    }
+    void spare(std::vector<std::string> spared, std::vector<std::string> ceded) override {
+      real_.spare(std::move(spared), std::move(ceded));
+    }
+    result<void> commit(kernel& to) override { return real_.commit(to); }
+
+  private:
+    iptables_subject real_;
+    int calls_ = 0;
+  };
+  CHECK_FALSE(
+    check_fates([](const proxy_options& o) { return std::make_unique<forgetful>(o); }, {}));
+}
+
 TEST_CASE("packets: the interpreters fail on what they do not know") {
   auto is_refused = [](const std::string& complaint) { return complaint.starts_with("load "); };
   for (const auto& fault : std::vector<planted_fault>{{"masquerade", "masquerade random"},
