@@ -118,19 +118,30 @@ public:
       write(chain);
     for (const auto& one : of.entry_orders_)
       orders_.append(one).append("\n");
+    std::vector<std::string> unused;
     for (const auto& [chain, shown] : of.touched_)
-      if (shown && !of.wanted_.contains(chain)) {
-        declare(chain);
-        orders_.append("-X ").append(chain).append("\n");
-      }
+      if (shown && !of.wanted_.contains(chain))
+        declare(unused.emplace_back(chain));
+    for (const auto& chain : unused) { // now none leads to another
+      count_line();
+      orders_.append("-X ").append(chain).append("\n");
+    }
     finish();
   }
 
   std::vector<std::string> scripts;
 
 private:
+  /// One before which a script may end.
+  void count_line() {
+    if (lines_ >= most_lines_)
+      finish();
+    ++lines_;
+  }
+
   /// Makes the chain, or empties it.
   void declare(const std::string& chain) {
+    count_line();
     declarations_.append(":").append(chain).append(" - [0:0]\n");
   }
 
@@ -143,12 +154,10 @@ private:
     for (const auto& one : rules->second)
       if (const auto target = own_target(one); !target.empty())
         write(std::string{target});
-    if (lines_ >= most_lines_)
-      finish();
     declare(chain);
     for (const auto& one : rules->second)
       orders_.append("-A ").append(chain).append(" ").append(one).append("\n");
-    lines_ += 1 + rules->second.size();
+    lines_ += rules->second.size();
   }
 
   void finish() {

@@ -20,6 +20,9 @@ failure refusal_for(const failure& why) {
                      + ", or choose another proxyMode"};
 }
 
+/// A run of the nft back end costs the square of its chains, one of the legacy the whole table.
+std::size_t lines_per_run(back_end by) { return by == back_end::nft ? 5000 : 200'000; }
+
 /// They need every match and target that this mode has.
 std::vector<service_route> trial_routes(ip_family family) {
   const std::string address = family == ip_family::v4 ? "192.0.2.1" : "2001:db8::1";
@@ -87,8 +90,7 @@ result<void> driver::commit() {
     wanted_.found(saved);
     right_at_ = before;
   }
-  // A run of the nft back end costs the square of its chains, one of the legacy the whole table.
-  const auto scripts = wanted_.take_scripts(by_ == back_end::nft ? 5000 : 200'000);
+  const auto scripts = wanted_.take_scripts(lines_per_run(by_));
   stands_ = false;
   written_ = true;
   CHECK_RETURN(restore(scripts));
@@ -136,7 +138,7 @@ result<void> driver::remove() {
   const auto saved = save();
   if (!saved) // a machine that cannot read these rules has not written any
     return written_ ? result<void>{saved.error()} : result<void>{};
-  CHECK_RETURN(restore(removal_scripts(*saved)));
+  CHECK_RETURN(restore(removal_scripts(*saved, lines_per_run(by_))));
   written_ = false;
   return {};
 }

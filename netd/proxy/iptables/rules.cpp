@@ -151,13 +151,13 @@ std::string rules::changed_table(std::string_view saved) const {
   return {};
 }
 
-std::vector<std::string> removal_scripts(std::string_view saved) {
+std::vector<std::string> removal_scripts(std::string_view saved, std::size_t most_lines) {
   std::vector<std::string> out;
   auto tables = read_saved(saved);
   for (const auto* name : {"filter", "nat"}) {
     chain_table none{name, {}};
     none.found(std::move(tables[name]));
-    std::ranges::move(none.scripts(), std::back_inserter(out));
+    std::ranges::move(none.scripts(most_lines), std::back_inserter(out));
   }
   return out;
 }

@@ -57,6 +57,6 @@ private:
 };
 
 /// Scripts that remove all chains of this mode, from what iptables-save printed.
-std::vector<std::string> removal_scripts(std::string_view saved);
+std::vector<std::string> removal_scripts(std::string_view saved, std::size_t most_lines);
 
 } // namespace troupe::netd::iptables

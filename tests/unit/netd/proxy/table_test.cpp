@@ -143,7 +143,9 @@ result<void> change_one_endpoint(const tested_mode& mode, int services, int endp
   CHECK_RETURN(
     expect(effort::spent.visited - visited < changes * 200, "few endpoints are looked at"));
   CHECK_RETURN(shell(mode.harmless));
-  return table->verify();
+  CHECK_RETURN(table->verify());
+  CHECK_RETURN(table->close());
+  return expect(!table->exists(), "they can be removed");
 }
 
 TEST_CASE("proxy: from its slice to the kernel, one endpoint's change looks at few others") {
