@@ -51,6 +51,14 @@ void relay::close() {
     then();
 }
 
+void relay::fail() {
+  boost::system::error_code ignored;
+  if (passes_resets)
+    for (auto* side : {&client_, &backend_})
+      side->set_option(socket_type::linger{true, 0}, ignored);
+  close();
+}
+
 bool relay::send_waiting(way& w) {
   while (!w.waiting.empty()) {
     auto n = ::send(w.to->native_handle(), w.waiting.data(), w.waiting.size(), MSG_NOSIGNAL);
@@ -59,12 +67,12 @@ bool relay::send_waiting(way& w) {
       return false;
     }
     if (n < 0) {
-      close();
+      fail();
       return false;
     }
     w.waiting.erase(0, static_cast<std::size_t>(n));
   }
-  w.waiting = {};
+  std::string{}.swap(w.waiting); // an assignment would keep the memory
   return true;
 }
 
@@ -76,7 +84,7 @@ void relay::pump(way& w) {
     if (n < 0 && would_block())
       break;
     if (n < 0) {
-      close();
+      fail();
       return;
     }
     if (n == 0) {

@@ -26,6 +26,9 @@ public:
   void start();
   void close();
 
+  /// When one side fails the other is reset, so that it does not take a part for the whole.
+  bool passes_resets = false;
+
 private:
   struct way {
     socket_type* from;
@@ -34,6 +37,7 @@ private:
     bool over = false;   // the end was passed on
   };
 
+  void fail();
   void pump(way& w);
   /// True when all that waits is out.
   bool send_waiting(way& w);
