@@ -6,3 +6,4 @@ troupe_module(netd_host
   LINKS PkgConfig::NETLINK)
 troupe_module(netd_surroundings SOURCES surroundings.cpp USES netd_host config_api LINKS PkgConfig::NETLINK)
 troupe_module(netd_host_carriers SOURCES table.cpp tun.cpp USES netd_host LINKS PkgConfig::NETLINK)
+troupe_module(netd_delivery SOURCES plain_netlink.cpp delivery.cpp USES config_base)
