@@ -183,6 +183,8 @@ bool send_order(const owned_fd& to, std::string_view bytes) {
 }
 
 result<void> stop(const kind& of, const std::string& meeting) {
+  if (meeting.empty())
+    return {};
   const auto server = at_meeting(meeting, connect);
   unlink(meeting.c_str());
   char none = 0;

@@ -69,7 +69,7 @@ result<inheritance> take_over(const kind& of, const place& at, const std::string
 
 struct child {
   pid_t pid = 0;
-  owned_fd orders; // a read or write fails after 10 s
+  owned_fd orders{}; // a read or write fails after 10 s
 };
 /// Starts this program as that server, in a session of its own.
 result<child> spawn(const kind& of, const sockets& with, const owned_fd& memory,

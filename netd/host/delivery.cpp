@@ -3,6 +3,7 @@
 #include "netd/host/plain_netlink.hpp"
 #include "netd/host/route.hpp"
 
+#include <algorithm>
 #include <linux/fib_rules.h>
 #include <linux/rtnetlink.h>
 #include <sys/socket.h>
@@ -71,19 +72,19 @@ result<void> delete_entries(const std::vector<routing_entry>& all, const std::st
   return {};
 }
 
-result<std::vector<routing_entry>> claimed_ranges(ip_family of) {
-  std::vector<routing_entry> out;
+/// Of Troupe's routes in that table.
+result<std::vector<ip_range>> ranges_in(std::uint32_t table, ip_family of) {
+  std::vector<ip_range> out;
   rtmsg wanted{};
   wanted.rtm_family = kernel_family(of);
   const int error = plain_netlink{NETLINK_ROUTE}.ask(
     RTM_GETROUTE, NLM_F_DUMP, bytes_of(wanted), [&](std::string_view route) {
       const auto head = value_of<rtmsg>(route);
-      if (head.rtm_family != wanted.rtm_family || head.rtm_protocol != route_protocol
-          || head.rtm_table != RT_TABLE_LOCAL)
-        return;
-      const auto to = attribute_in(route.substr(sizeof head), RTA_DST);
-      out.push_back(local_route({of, value_of<decltype(ip_range::base)>(to), head.rtm_dst_len},
-                                RT_TABLE_LOCAL));
+      const auto all = route.substr(sizeof head);
+      if (head.rtm_family == wanted.rtm_family && head.rtm_protocol == route_protocol
+          && value_of<std::uint32_t>(attribute_in(all, RTA_TABLE)) == table)
+        out.push_back(
+          {of, value_of<decltype(ip_range::base)>(attribute_in(all, RTA_DST)), head.rtm_dst_len});
     });
   if (error != 0)
     return system_failure("list the routes", error);
@@ -97,13 +98,21 @@ result<bool> claim_range(const ip_range& range) {
 }
 
 bool claims_ranges(ip_family of) {
-  const auto all = claimed_ranges(of);
+  const auto all = ranges_in(RT_TABLE_LOCAL, of);
   return all && !all->empty();
 }
 
-result<void> release_ranges(ip_family of) {
-  OR_RETURN(const auto all, claimed_ranges(of));
-  return delete_entries(all, "a local route");
+result<std::vector<ip_range>> release_ranges(ip_family of) {
+  OR_RETURN(auto all, ranges_in(RT_TABLE_LOCAL, of));
+  for (const auto& one : all)
+    CHECK_RETURN(
+      delete_entries({local_route(one, RT_TABLE_LOCAL)}, "the local route " + one.cidr()));
+  return all;
+}
+
+bool takes_in(const marked_packets& these) {
+  const auto all = ranges_in(marked_table, these.family);
+  return all && !all->empty();
 }
 
 result<bool> take_in(const marked_packets& these) {
@@ -111,7 +120,9 @@ result<bool> take_in(const marked_packets& these) {
 }
 
 result<void> let_pass(const marked_packets& these) {
-  return delete_entries(entries_for(these), "the routing rules for marked packets");
+  auto all = entries_for(these);
+  std::ranges::reverse(all); // the table last: `takes_in` looks at it
+  return delete_entries(all, "the routing rules for marked packets");
 }
 
 } // namespace troupe::host

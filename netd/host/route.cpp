@@ -38,7 +38,8 @@ result<void> list_routes(ip_family of, std::vector<listed_route>& out) {
     if (rtnl_route_get_family(found) != address_family(of)
         || (type != RTN_UNICAST && type != RTN_LOCAL)
         || (rtnl_route_get_flags(found) & RTM_F_CLONED) != 0
-        || rtnl_route_get_table(found) == learned_table)
+        || rtnl_route_get_table(found) == learned_table
+        || (type == RTN_LOCAL && rtnl_route_get_protocol(found) == route_protocol)) // delivery.hpp
       continue;
     auto* to = rtnl_route_get_dst(found);
     auto destination = nl_addr_get_prefixlen(to) != 0 ? text_of(to)
