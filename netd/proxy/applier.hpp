@@ -41,6 +41,8 @@ public:
   virtual result<void> verify() = 0;
   /// See proxy_options; holds from the next `commit` on.
   virtual void spare(std::vector<std::string> spared, std::vector<std::string> ceded) = 0;
+  /// Flows that are translated to it are the mode's own, and reach their endpoints from there.
+  virtual bool relays_at(const endpoint&) const { return false; }
   /// The kernel has rules of this mode, whoever made them.
   virtual bool exists() = 0;
   /// Removes those. None is no failure, nor is a machine that cannot run the mode. Touches nothing

@@ -1,7 +1,9 @@
 #include "netd/proxy/modes.hpp"
 
 #include "netd/proxy/iptables/driver.hpp"
+#include "netd/proxy/ipvs/director.hpp"
 #include "netd/proxy/nftables/table.hpp"
+#include "netd/proxy/userspace/keeper.hpp"
 
 #include <algorithm>
 
@@ -12,6 +14,8 @@ namespace {
 result<void> check_mode(const proxy_choice& wanted, const proxy_options& o) {
   if (wanted.kind == proxy_kind::iptables)
     return iptables::check_machine(o, wanted.iptables_back_end.value());
+  if (wanted.kind == proxy_kind::ipvs)
+    return ipvs::open_kernel(o.family, wanted.ipvs_scheduler)->check();
   return {};
 }
 
@@ -20,9 +24,11 @@ result<std::unique_ptr<applier>> open_applier(const proxy_choice& wanted, const 
   if (wanted.kind == proxy_kind::iptables)
     return std::unique_ptr<applier>{
       std::make_unique<iptables::driver>(o, wanted.iptables_back_end.value())};
-  if (wanted.kind != proxy_kind::nftables)
-    return failure{.reason = reason::invalid,
-                   .message = "proxyMode ipvs and userspace are not built; use another"};
+  if (wanted.kind == proxy_kind::ipvs)
+    return ipvs::open_director(o, wanted.ipvs_scheduler,
+                               ipvs::open_kernel(o.family, wanted.ipvs_scheduler));
+  if (wanted.kind == proxy_kind::userspace)
+    return userspace::open_keeper(o, wanted.data_dir);
   OR_RETURN(auto table, nft_table::open(o));
   return std::unique_ptr<applier>{std::move(table)};
 }
@@ -31,6 +37,8 @@ result<std::unique_ptr<applier>> open_applier(const proxy_choice& wanted, const 
 std::vector<proxy_choice> all_modes(const std::string& data_dir) {
   return {{.kind = proxy_kind::iptables, .iptables_back_end = iptables::back_end::nft},
           {.kind = proxy_kind::iptables, .iptables_back_end = iptables::back_end::legacy},
+          {.kind = proxy_kind::ipvs},
+          {.kind = proxy_kind::userspace, .data_dir = data_dir},
           {.kind = proxy_kind::nftables, .data_dir = data_dir}};
 }
 

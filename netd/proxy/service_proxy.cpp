@@ -88,7 +88,8 @@ result<void> service_proxy::forget_strays() {
     if (first == end)
       std::tie(first, end) = ways.equal_range({{}, flow.port});
     const endpoint to{flow.answerer, flow.answer_port};
-    return first != end
+    const auto relays = [&](const auto& one) { return one.second->relays_at(to); };
+    return first != end && std::ranges::none_of(appliers_, relays)
            && std::none_of(first, end, [&](const auto& w) { return w.second->contains(to); });
   };
   if (!ways.empty())

@@ -53,7 +53,7 @@ void nft_elements::hold(const std::string& name, const std::string& key, std::st
 }
 
 void nft_elements::need_chains(const wish& w) {
-  if (w.to.endpoints.empty())
+  if (w.to.endpoints.empty() || w.turn)
     return;
   auto chain = w.chain();
   chains_.insert(chain);
@@ -63,8 +63,10 @@ void nft_elements::need_chains(const wish& w) {
 
 void nft_elements::hold_verdict(const std::string& key, const wish& w, int by) {
   const auto& to = w.to;
+  if (w.turn && !w.turn->map.empty())
+    hold(w.turn->map, key, w.turn->value, by);
   if (!to.endpoints.empty())
-    hold(door_of(to).verdicts, key, "goto " + w.chain().name(), by);
+    hold(door_of(to).verdicts, key, "goto " + (w.turn ? w.turn->chain : w.chain().name()), by);
   else if (to.drops)
     hold(door_of(to).verdicts, key, "drop", by);
   else // nothing to translate to: the packet keeps its destination and is refused by the filter
@@ -78,7 +80,7 @@ void nft_elements::hold_verdict(const std::string& key, const wish& w, int by) {
 }
 
 void nft_elements::hold_id(const std::string& key, entrance& e, const endpoint& to, int by) {
-  if (e.served->sticky_seconds == 0)
+  if (e.served->sticky_seconds == 0 || e.served->turn)
     return;
   auto number = by > 0 ? affinity_number(to) : e.number_of.extract(to).mapped();
   if (by > 0) {
@@ -101,10 +103,12 @@ void nft_elements::hold_slot(const std::string& key, entrance& e, std::size_t sl
     e.slot_of.emplace(to, slot);
   else
     e.slot_of.erase(to);
+  hold("hairpin", to.ip + " . " + to.ip, {}, by);
+  if (e.served->turn)
+    return;
   hold(slots_map(door_of(e.served->to).prefix, e.served->over, sticky),
        key + " . " + std::to_string(slot), sticky ? as_number(e.number_of.at(to)) : as_target(to),
        by);
-  hold("hairpin", to.ip + " . " + to.ip, {}, by);
 }
 
 void nft_elements::fill_slots(const std::string& key, entrance& e, const endpoint_set& with) {
@@ -135,16 +139,30 @@ void nft_elements::fill_slots(const std::string& key, entrance& e, const endpoin
   }
 }
 
+void nft_elements::offer(const std::string& key, entrance& e) {
+  if (!e.wanted.empty()) {
+    auto& [service, w] = *e.wanted.begin();
+    w.turn = detour_->serve({service, key, w.to, w.over, w.sticky_seconds});
+  } else if (e.served) {
+    auto ended = e.served->to;
+    ended.endpoints = {};
+    detour_->serve({{}, key, ended, e.served->over, 0});
+  }
+}
+
 void nft_elements::settle(const position& at) {
   auto& e = entrances_.at(at);
   const auto& key = at.second;
+  if (detour_ != nullptr)
+    offer(key, e);
   const wish* next = nullptr;
   for (const auto& [service, w] : e.wanted)
     if (next == nullptr || (next->to.endpoints.empty() && !w.to.endpoints.empty()))
       next = &w;
   if (e.served) {
     hold_verdict(key, *e.served, -1);
-    if (next == nullptr || (next->sticky_seconds == 0) != (e.served->sticky_seconds == 0)) {
+    if (next == nullptr || (next->sticky_seconds == 0) != (e.served->sticky_seconds == 0)
+        || next->turn.has_value() != e.served->turn.has_value()) {
       fill_slots(key, e, {}); // with and without affinity they are in different maps
       e.served.reset();
     }

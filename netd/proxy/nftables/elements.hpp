@@ -1,6 +1,7 @@
 // The elements of all Services' maps and sets, and how they differ from what the kernel has. Pure.
 #pragma once
 
+#include "netd/proxy/nftables/detour.hpp"
 #include "netd/proxy/nftables/rules.hpp"
 
 #include <map>
@@ -23,6 +24,9 @@ class nft_elements {
 public:
   using maps = std::map<std::string, std::map<std::string, std::string>>; // "" as a set's value
 
+  /// `by`, unless null, is offered every way, and must outlive this.
+  explicit nft_elements(detour* by = nullptr) : detour_(by) {}
+
   /// From now on these are the Service's routes.
   void put(const std::string& service, const std::vector<service_route>& routes);
 
@@ -43,6 +47,7 @@ private:
     way to;
     std::uint32_t sticky_seconds = 0;
     protocol over = protocol::tcp;
+    std::optional<detour::turn> turn{}; // then only its endpoints' hairpins are elements
 
     pick_chain chain() const;
   };
@@ -67,9 +72,11 @@ private:
   void hold_id(const std::string& key, entrance& e, const endpoint& to, int by);
   void hold_slot(const std::string& key, entrance& e, std::size_t slot, int by);
   void fill_slots(const std::string& key, entrance& e, const endpoint_set& with);
+  void offer(const std::string& key, entrance& e);
   void settle(const position& at);
   void need_chains(const wish& w);
 
+  detour* detour_;
   std::map<std::string, std::set<position>> services_; // their entrances
   std::map<position, entrance> entrances_;
   std::map<std::string, std::map<std::string, element>> elements_;

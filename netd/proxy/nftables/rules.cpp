@@ -11,71 +11,6 @@ namespace {
 
 std::string number(std::size_t n) { return std::to_string(n); }
 
-constexpr std::array<door, 4> doors{{
-  {"s", "services", true},
-  {"n", "nodeports", false},
-  {"os", "outer_services", true},
-  {"on", "outer_nodeports", false},
-}};
-
-/// The words that differ between the IP families.
-struct dialect {
-  std::string ip;
-  std::string address_type;
-  std::string loopback;
-  std::string icmp;
-  std::string protocol_key;
-  /// Before intervals, where nft 1.0.6 cannot use `meta l4proto`. IPv6 packets with extension
-  /// headers therefore are in no source range.
-  std::string header_protocol;
-  /// A client and the address that it asks for. nft 1.0.6 aborts at an update whose key has more
-  /// than 16 bytes, and cannot list a map that is declared by hashes.
-  std::string client;
-  std::string client_type;
-
-  std::string source = ip + " saddr";
-  std::string destination = ip + " daddr";
-  std::string by_port = protocol_key + " . th dport";
-  std::string by_address = destination + " . " + by_port;
-};
-
-const dialect& dialect_of(const proxy_options& o) {
-  static const dialect v4{.ip = "ip",
-                          .address_type = "ipv4_addr",
-                          .loopback = "127.0.0.0/8",
-                          .icmp = "icmp",
-                          .protocol_key = "ip protocol",
-                          .header_protocol = "ip protocol",
-                          .client = "ip saddr . ip daddr",
-                          .client_type = "ip saddr . ip daddr"};
-  static const dialect v6{
-    .ip = "ip6",
-    .address_type = "ipv6_addr",
-    .loopback = "::1",
-    .icmp = "ipv6-icmp",
-    .protocol_key = "meta l4proto",
-    .header_protocol = "ip6 nexthdr",
-    .client = "jhash ip6 saddr mod 4294967295 seed 0x1 . jhash ip6 daddr mod 4294967295 seed 0x1",
-    .client_type = "numgen random mod 65536 . numgen random mod 65536"};
-  return o.family == ip_family::v4 ? v4 : v6;
-}
-
-/// The body of a table, as it is written.
-struct frame_text {
-  void declare(const std::string& what, const std::string& type) {
-    text.append("  ").append(what).append(" { type ").append(type).append("; }\n");
-  }
-  /// Empty rules are left out.
-  void chain(const char* name, const std::vector<std::string>& rules) {
-    text.append("  chain ").append(name).append(" {\n");
-    for (const auto& one : rules)
-      if (!one.empty())
-        text.append("    ").append(one).append("\n");
-    text.append("  }\n");
-  }
-  std::string text;
-};
-
 /// One rule for each.
 std::string for_ranges(const std::vector<std::string>& all, const std::string& before,
                        const char* after) {
@@ -125,16 +60,15 @@ void add_translation(frame_text& to, const proxy_options& o) {
   // Before the rules for host ports, at -100: no pod takes a Service's node port.
   to.chain("prerouting", {"type nat hook prerouting priority -101;", "jump dispatch"});
   to.chain("output", {"type nat hook output priority -101;", "jump dispatch"});
-  const std::string translated = "ct status dnat ";
   to.chain(
-    "postrouting",
-    {"type nat hook postrouting priority 100;",
-     translated + d.source + " . " + d.destination + " @hairpin masquerade",
-     translated + "meta mark & 0x4000 != 0 masquerade",
-     o.bridge_passes_by ? translated + from_pods + " oifname \"" + o.bridge + "\" masquerade" : "",
-     translated + "ct original " + d.destination + ' ' + o.service_cidr + ' ' + from_others
-       + " masquerade",
-     from_pods + ' ' + d.destination + " != @exempt fib saddr type != local masquerade"});
+    "translated",
+    {d.source + " . " + d.destination + " @hairpin masquerade",
+     "meta mark & 0x4000 != 0 masquerade",
+     o.bridge_passes_by ? from_pods + " oifname \"" + o.bridge + "\" masquerade" : "",
+     "ct original " + d.destination + ' ' + o.service_cidr + ' ' + from_others + " masquerade"});
+  to.chain("postrouting",
+           {"type nat hook postrouting priority 100;", "ct status dnat jump translated",
+            from_pods + ' ' + d.destination + " != @exempt fib saddr type != local masquerade"});
 }
 
 void add_refusals(frame_text& to, const proxy_options& o) {
@@ -174,6 +108,27 @@ std::size_t step_at(std::size_t count) {
 }
 
 } // namespace
+
+const dialect& dialect_of(const proxy_options& o) {
+  static const dialect v4{.ip = "ip",
+                          .address_type = "ipv4_addr",
+                          .loopback = "127.0.0.0/8",
+                          .icmp = "icmp",
+                          .protocol_key = "ip protocol",
+                          .header_protocol = "ip protocol",
+                          .client = "ip saddr . ip daddr",
+                          .client_type = "ip saddr . ip daddr"};
+  static const dialect v6{
+    .ip = "ip6",
+    .address_type = "ipv6_addr",
+    .loopback = "::1",
+    .icmp = "ipv6-icmp",
+    .protocol_key = "meta l4proto",
+    .header_protocol = "ip6 nexthdr",
+    .client = "jhash ip6 saddr mod 4294967295 seed 0x1 . jhash ip6 daddr mod 4294967295 seed 0x1",
+    .client_type = "numgen random mod 65536 . numgen random mod 65536"};
+  return o.family == ip_family::v4 ? v4 : v6;
+}
 
 std::string table_of(const proxy_options& o) { return dialect_of(o).ip + ' ' + o.table; }
 

@@ -10,10 +10,49 @@
 
 #include "netd/proxy/applier.hpp"
 
+#include <array>
 #include <string>
 #include <vector>
 
 namespace troupe::netd {
+
+/// The words that differ between the IP families.
+struct dialect {
+  std::string ip;
+  std::string address_type;
+  std::string loopback;
+  std::string icmp;
+  std::string protocol_key;
+  /// Before intervals, where nft 1.0.6 cannot use `meta l4proto`. IPv6 packets with extension
+  /// headers therefore are in no source range.
+  std::string header_protocol;
+  /// A client and the address that it asks for. nft 1.0.6 aborts at an update whose key has more
+  /// than 16 bytes, and cannot list a map that is declared by hashes.
+  std::string client;
+  std::string client_type;
+
+  std::string source = ip + " saddr";
+  std::string destination = ip + " daddr";
+  std::string by_port = protocol_key + " . th dport";
+  std::string by_address = destination + " . " + by_port;
+};
+const dialect& dialect_of(const proxy_options& o);
+
+/// The body of a table, as it is written.
+struct frame_text {
+  void declare(const std::string& what, const std::string& type) {
+    text.append("  ").append(what).append(" { type ").append(type).append("; }\n");
+  }
+  /// Empty rules are left out.
+  void chain(const std::string& name, const std::vector<std::string>& rules) {
+    text.append("  chain ").append(name).append(" {\n");
+    for (const auto& one : rules)
+      if (!one.empty())
+        text.append("    ").append(one).append("\n");
+    text.append("  }\n");
+  }
+  std::string text;
+};
 
 /// With its family: "ip6 troupe".
 std::string table_of(const proxy_options& o);
@@ -24,6 +63,12 @@ struct door {
   const char* verdicts; // the map that leads from there to a chain
   bool by_address;
 };
+inline constexpr std::array<door, 4> doors{{
+  {"s", "services", true},
+  {"n", "nodeports", false},
+  {"os", "outer_services", true},
+  {"on", "outer_nodeports", false},
+}};
 const door& door_of(const way& w);
 bool is_verdict_map(const std::string& name);
 /// The map from a way and a slot to an endpoint; with `sticky` to what clients remember of it.

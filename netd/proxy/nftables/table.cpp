@@ -10,16 +10,16 @@ namespace troupe::netd {
 
 void nft_table::release::operator()(nft_ctx* context) const { nft_ctx_free(context); }
 
-nft_table::nft_table(context c, proxy_options options)
-    : context_(std::move(c)), options_(std::move(options)) {}
+nft_table::nft_table(context c, proxy_options options, detour* by)
+    : context_(std::move(c)), options_(std::move(options)), detour_(by), wanted_(by) {}
 
-result<std::unique_ptr<nft_table>> nft_table::open(proxy_options options) {
+result<std::unique_ptr<nft_table>> nft_table::open(proxy_options options, detour* by) {
   context made{nft_ctx_new(NFT_CTX_DEFAULT)};
   if (!made)
     return failure{.message = "open nftables: out of memory"};
   nft_ctx_buffer_output(made.get());
   nft_ctx_buffer_error(made.get());
-  return std::unique_ptr<nft_table>{new nft_table{std::move(made), std::move(options)}};
+  return std::unique_ptr<nft_table>{new nft_table{std::move(made), std::move(options), by}};
 }
 
 result<std::string> nft_table::run(const std::string& script) {
@@ -65,7 +65,10 @@ result<void> nft_table::commit() {
     host::load_bridge_filter();
     options_.bridge_passes_by = !host::bridged_packets_pass(options_.family);
   }
-  auto script = (stands_ ? std::string{} : base_script(options_)) + wanted_.change_script(options_);
+  auto script = stands_ ? std::string{} : base_script(options_);
+  if (!stands_ && detour_ != nullptr)
+    script += detour_->script(options_);
+  script += wanted_.change_script(options_);
   if (!script.empty()) {
     auto done = change(script);
     bool framed = stands_ && !wanted_.needs_chains();
@@ -120,11 +123,19 @@ void nft_table::spare(std::vector<std::string> spared, std::vector<std::string> 
 }
 
 bool nft_table::exists() {
-  return run("list chain " + table_of(options_) + " dispatch\n").has_value();
+  const auto chain = detour_ != nullptr ? detour_->name() : "dispatch";
+  return run("list chain " + table_of(options_) + ' ' + chain + '\n').has_value();
+}
+
+std::map<std::string, std::string> nft_table::elements_of(const std::string& map) {
+  const auto text = run("list map " + table_of(options_) + ' ' + map + '\n').value_or({});
+  return read_listing(text).elements[map];
 }
 
 result<void> nft_table::remove() {
   stands_ = false;
+  if (detour_ != nullptr && !exists())
+    return {};
   const auto table = "table " + table_of(options_) + "\n";
   if (run("list tables\n").value_or("").find(table) != std::string::npos)
     CHECK_RETURN(run("add " + table + "delete " + table)); // it may have gone meanwhile

@@ -13,7 +13,8 @@ namespace troupe::netd {
 /// Owns the table. Making it anew, with all that is wanted, is one transaction too.
 class nft_table final : public applier {
 public:
-  static result<std::unique_ptr<nft_table>> open(proxy_options options);
+  /// `by`, unless null, must outlive it. Then `exists` and `remove` leave another mode's table alone.
+  static result<std::unique_ptr<nft_table>> open(proxy_options options, detour* by = nullptr);
 
   void put(const std::string& service, const std::vector<service_route>& routes) override;
   result<void> commit() override;
@@ -22,12 +23,17 @@ public:
   bool exists() override;
   result<void> remove() override;
 
+  /// The detour's script has changed: the next `commit` makes the table again.
+  void outdate() { stands_ = false; }
+  /// Of one map of the kernel's table: key -> value. Empty if there is none.
+  std::map<std::string, std::string> elements_of(const std::string& map);
+
 private:
   struct release {
     void operator()(nft_ctx* context) const;
   };
   using context = std::unique_ptr<nft_ctx, release>;
-  nft_table(context c, proxy_options options);
+  nft_table(context c, proxy_options options, detour* by);
   result<std::string> run(const std::string& script);
   result<void> change(const std::string& script);
   result<void> remember_frame();
@@ -35,6 +41,7 @@ private:
 
   context context_;
   proxy_options options_;
+  detour* detour_;
   nft_elements wanted_;
   bool stands_ = false; // the kernel's table is as we believe
   std::string frame_; // chains and maps as the kernel listed them when they were made
