@@ -62,7 +62,7 @@ troupe_module(actors_main
           commands/member.cpp commands/snapshot.cpp commands/recover.cpp commands/kube_apiserver.cpp commands/preflight.cpp
           commands/bench.cpp commands/convert.cpp commands/settings.cpp commands/options.cpp
   USES main_figures actors_main_upkeep actors_trace why config_versions actors_main_up actors_main_master actors_main_join actors_bench actors_kernel_asio actors_storage_disk store_etcd store_seal_configuration actors_api_front
-       actors_main_address actors_kubelet actors_kubelet_server actors_console chaos_host actors_network actors_names actors_usage netd_balancer
+       actors_main_address actors_kubelet actors_kubelet_server actors_console chaos_host actors_network actors_names actors_usage netd_balancer netd_userspace_process
        runtime_host runtime_containerd runtime_cri runtime_devices runtime_fake runtime_image runtime_preflight_survey actors_debug actors_chaos_gateway actors_kubelet_statics actors_kubelet_relief
   LINKS nlohmann_json::nlohmann_json CLI11::CLI11)
 

@@ -5,6 +5,7 @@
 #include "actors/main/subcommands.hpp"
 #include "config/base/nearest.hpp"
 #include "netd/dns/apart.hpp"
+#include "netd/proxy/userspace/process.hpp"
 #include "runtime/host/memory.hpp"
 
 #include <CLI/CLI.hpp>
@@ -128,6 +129,8 @@ int run(int argc, char** argv) {
     return exit_code_of(run_as_kube_apiserver({argv + 1, argv + argc}));
   if (argc == 2 && argv[1] == dns::apart_word)
     return dns::run_apart();
+  if (argc == 2 && std::string_view{argv[1]} == netd::userspace::process_kind.word)
+    return netd::userspace::run_process();
   CLI::App app{"Troupe: a Kubernetes-compatible control plane made of actors."};
   common_options common{.data_dir = default_data_dir()};
   command chosen;

@@ -33,6 +33,8 @@ class Process:
             return program if program in ("pause", "runc") else "application"
         if self.words[:2] == (TROUPE, "node"):
             return "kubelet"
+        if self.words[1:2] == ("node-proxy",):
+            return "proxy"
         if self.words[1:2] == ("node-dns",):
             return "dns"
         if self.words[:2] == (TROUPE, "enter") or AGAIN in self.words:
@@ -98,7 +100,7 @@ class Machine:
         """All that pods may leave behind. A namespace lives by a process or a mount; one of the network also shows by its link."""
         own = Path(f"/proc/{self.first.pid}")
         rules = subprocess.check_output(["nsenter", f"--net={own}/ns/net", "nft", "list", "ruleset"], text=True, stderr=subprocess.DEVNULL)
-        return {*(f"process {p.pid} {' '.join(p.words)}" for p in self.processes() if p.role not in ("init", "kubelet", "dns", "containerd")),
+        return {*(f"process {p.pid} {' '.join(p.words)}" for p in self.processes() if p.role not in ("init", "kubelet", "dns", "proxy", "containerd")),
                 *(f"mount {line.split()[4]}" for line in (own / "mountinfo").read_text().splitlines()),
                 *(f"cgroup {group.split(self.cgroup)[1]}" for group in self.cgroups() if re.search("/pod[0-9a-f]", group)),
                 *(f"link {name}" for name in re.findall(r"veth\w+", (own / "net/dev").read_text())),

@@ -4,6 +4,7 @@
 #include "actors/chaos/model/span.hpp"
 #include "config/pki/key.hpp"
 #include "netd/dns/apart.hpp"
+#include "netd/proxy/userspace/process.hpp"
 
 #include <algorithm>
 #include <csignal>
@@ -120,9 +121,11 @@ public:
           send_signal(*containerd, SIGKILL);
       kill_pods(of_.pods_cgroup);
     }
-    if (f.kind == power_off) // its DNS server is a process of its own
-      if (auto stopped = dns::stop_apart(of_.data_dir + "/dns.sock"); !stopped)
-        log(stopped.error().message);
+    if (f.kind == power_off) // its DNS server and proxies are processes of their own
+      for (const auto& stopped : {dns::stop_apart(of_.data_dir + "/dns.sock"),
+                                  netd::userspace::stop_proxies(of_.data_dir)})
+        if (!stopped)
+          log(stopped.error().message);
     if (f.kind == kill_process || f.kind == power_off)
       kill_self();
     if (f.kind == fail_sync)

@@ -21,7 +21,7 @@ std::vector<fs::path> made_by(role r) {
     out.insert(out.end(),
                {"containerd", "kubelet", "mounts", "cni", "masters", "devices.json", "cordoned",
                 "static-pods.yaml", "logs/pods", "logs/containers", "pods/[0-9a-f]*[0-9a-f]"});
-  out.insert(out.end(), {"host-name", "addresses", "master-hints", "dns.sock"});
+  out.insert(out.end(), {"host-name", "addresses", "master-hints", "dns.sock", "proxy[46].sock"});
   return out;
 }
 
