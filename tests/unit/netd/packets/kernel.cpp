@@ -26,6 +26,10 @@ public:
       auto own = take_own(all);
       pass(hook::input, in, own);
       pass(hook::forward, in, all);
+      auto steered = std::exchange(own, {});
+      own = take_own(steered);
+      pass(hook::output, in, steered);
+      all.merge(steered);
       pass(hook::postrouting, in, all);
       all.merge(own);
     }
@@ -43,11 +47,17 @@ public:
   std::vector<end> ends;
 
 private:
+  bool is_taken_in(const flight& f) const { return !f.steered && k_.takes_in && k_.takes_in(f); }
+
+  bool has_left(hook at, const flight& f) const {
+    return at == hook::input && f.steered && !k_.on.has(f.to.ip);
+  }
+
   /// Those that are for the machine itself.
   flights take_own(flights& all) const {
     flights out;
     for (auto at = all.begin(); at != all.end();)
-      if (const auto one = at++; k_.on.has(one->first.to.ip))
+      if (const auto one = at++; k_.on.has(one->first.to.ip) || is_taken_in(one->first))
         out.insert(all.extract(one));
     return out;
   }
@@ -55,7 +65,8 @@ private:
   void pass(hook at, const std::string& in, flights& all) {
     in_ = in;
     leaves_ = at >= hook::forward;
-    const bool has_nat = in != "lo" && p_.over != transport::solicitation;
+    const bool has_nat = in != "lo" && p_.over != transport::solicitation
+                         && (at != hook::output || p_.from == origin::node);
     const int nat_place = at == hook::prerouting || at == hook::output ? -100 : 100;
     std::multimap<std::pair<int, int>, std::pair<const table*, const chain*>> bases;
     for (const auto& [table_name, t] : k_.tables)
@@ -66,7 +77,7 @@ private:
       flights entering;
       accepted_.clear();
       for (const auto& [f, chance] : all)
-        (base.second->nat && f.bound ? accepted_ : entering)[f] += chance;
+        ((base.second->nat && f.bound) || has_left(at, f) ? accepted_ : entering)[f] += chance;
       all = through(*base.first, *base.second, std::move(entering), 0);
       for (const auto& [f, chance] : accepted_)
         all[f] += chance;

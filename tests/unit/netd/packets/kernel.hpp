@@ -26,7 +26,9 @@ struct flight {
   std::uint32_t mark = 0;
   std::string priority = "none";
   bool masqueraded = false;
-  bool bound = false; // a NAT statement has had its say at this hook
+  std::uint32_t labels = 0; // bits, by the label's number modulo 32
+  bool steered = false;     // its endpoint was chosen by IPVS or a proxy, and by no rule
+  bool bound = false;       // a NAT statement has had its say at this hook
   std::map<memory_place, std::optional<std::string>> notes{}; // nothing: to be forgotten
   auto operator<=>(const flight&) const = default;
 };
@@ -52,7 +54,7 @@ struct sight {
   std::size_t drawn = 0; // an index into the rule's `chances`
 
   /// As `ct status dnat`: false if the new destination is the old one.
-  bool translated() const { return now.to != sent.to; }
+  bool translated() const { return now.to != sent.to && !now.steered; }
   /// What was noted there, by this packet or within the last `seconds`.
   std::optional<std::string> recall(const memory_place& at, std::uint32_t seconds) const;
   /// For a NAT statement to return.
@@ -110,6 +112,8 @@ public:
     std::uint32_t written = 0; // by `seconds`
   };
   machine on;
+  /// Packets that are routed to `input` whatever their address. Steered ones leave by `output`.
+  std::function<bool(const flight&)> takes_in;
   std::map<std::string, table> tables;
   std::map<memory_place, note> memory;
   std::uint32_t seconds = 0;       // its clock

@@ -95,6 +95,8 @@ private:
       return if_soliciting("nd-neighbor-solicit", "");
     if (in_.take("meta mark &"))
       return [mask = in_.number()](const sight& s) { return std::to_string(s.now.mark & mask); };
+    if (in_.take("meta mark"))
+      return [](const sight& s) { return std::to_string(s.now.mark); };
     if (in_.take("jhash")) { // one without collisions
       auto of = read_field();
       in_.need("mod 4294967295 seed 0x1");
@@ -178,6 +180,31 @@ private:
       wanted);
   }
 
+  /// Those that only the modes ipvs and userspace write. Empty: it is none of them.
+  statement read_detour_statement() {
+    if (const bool sets = in_.take("ct label set"); sets || in_.take("ct label"))
+      return [sets, bit = 1U << in_.number() % 32](const sight& s) {
+        s.now.labels |= sets ? bit : 0;
+        return (s.now.labels & bit) != 0 ? std::nullopt : std::optional{step{}};
+      };
+    if (in_.take("meta mark & 0xff000000 =="))
+      return condition(
+        [high = in_.number() >> 24U](const sight& s) { return s.now.mark >> 24U == high; });
+    const auto set_mark = [](const sight& s, const std::string& text) -> std::optional<step> {
+      s.now.mark = static_cast<std::uint32_t>(std::stoul(text, nullptr, 0));
+      return std::nullopt;
+    };
+    if (in_.take("meta mark set"))
+      return in_.peek().starts_with('0')
+               ? [=, text = in_.next()](const sight& s) { return set_mark(s, text); }
+               : with_mapped(set_mark);
+    if (in_.take("dnat " + ip_ + " to " + ip_ + " daddr ;"))
+      return [](const sight& s) { return s.translate(s.now.to); };
+    if (in_.take("snat " + ip_ + " to " + ip_ + " saddr ^") && !in_.next().empty())
+      return &sight::masquerade;
+    return {};
+  }
+
   statement read_statement() {
     if (auto said = verdict_in(in_))
       return [said](const sight&) { return said; };
@@ -190,12 +217,21 @@ private:
         s.now.mark |= bits;
         return std::nullopt;
       };
+    if (auto of_detours = read_detour_statement())
+      return of_detours;
     if (in_.take("meta priority set"))
       return with_mapped([](const sight& s, const std::string& found) {
         s.now.priority = found;
         return std::nullopt;
       });
-    if (in_.take("dnat " + ip_ + " to"))
+    const bool translates = in_.take("dnat " + ip_ + " to");
+    if (translates && in_.peek().find(':') != std::string::npos)
+      return [text = in_.next()](const sight& s) {
+        const auto colon = text.rfind(':');
+        return s.translate({text[0] == '[' ? text.substr(1, colon - 2) : text.substr(0, colon),
+                            static_cast<std::uint16_t>(std::stoi(text.substr(colon + 1)))});
+      };
+    if (translates)
       return with_mapped([](const sight& s, const std::string& found) {
         const auto parts = fields_of(found);
         return s.translate({parts.at(0), static_cast<std::uint16_t>(std::stoi(parts.at(1)))});
@@ -300,7 +336,8 @@ private:
     if (!in_.take("{"))
       return;
     while (skip_ends(), !in_.take("}")) {
-      if (const bool nat = in_.take("type nat hook"); nat || in_.take("type filter hook")) {
+      if (const bool nat = in_.take("type nat hook");
+          nat || in_.take("type filter hook") || in_.take("type route hook")) {
         made.nat = nat;
         made.at = hooks.at(in_.next());
         in_.need("priority");
@@ -337,9 +374,12 @@ private:
       read_chain(in_table());
     } else if (in_.take("add map") || in_.take("add set")) {
       read_set(in_table());
-    } else if (in_.take("add rule")) {
+    } else if (const bool first = in_.take("insert rule"); first || in_.take("add rule")) {
       auto& t = in_table();
-      read_rule(t, named(t.chains, in_.next()));
+      auto& to = named(t.chains, in_.next());
+      read_rule(t, to);
+      if (first)
+        std::ranges::rotate(to.rules, to.rules.end() - 1);
     } else {
       const bool adding = in_.take("add element");
       in_.require(adding || in_.take("delete element"), "a known command");

@@ -12,6 +12,7 @@ struct tested_mode {
   std::vector<std::string> damages;
   std::string harmless;  // changes somebody else's rules
   bool optional = false; // it is skipped on a machine that refuses it
+  bool carries = false;  // its connections end when another mode takes over
 };
 
 inline tested_mode nftables_mode() {
@@ -37,8 +38,30 @@ inline tested_mode iptables_mode(iptables::back_end by) {
           by == iptables::back_end::legacy};
 }
 
-inline const std::vector<tested_mode> tested_modes{nftables_mode(),
-                                                   iptables_mode(iptables::back_end::nft),
-                                                   iptables_mode(iptables::back_end::legacy)};
+inline tested_mode ipvs_mode() {
+  return {"ipvs",
+          {.kind = proxy_kind::ipvs},
+          {"ipvsadm -C", "ipvsadm -Sn | sed -n 's/^-a/-e/; s/-w 1$/-w 0/p' | ipvsadm -R",
+           "ipvsadm -Sn | sed -n 's/^-A/-E/; s/-s rr/-s lc/p' | ipvsadm -R",
+           "echo 0 >/proc/sys/net/ipv4/vs/conntrack", "nft flush map $ip troupe smarks",
+           "nft delete table $ip troupe"},
+          nftables_mode().harmless,
+          true,
+          true};
+}
+
+inline tested_mode userspace_mode() {
+  return {"userspace",
+          {.kind = proxy_kind::userspace},
+          {"for v in 4 6; do ip -$v route flush table local proto 84; done",
+           "nft flush chain $ip troupe detour", "nft delete table $ip troupe"},
+          nftables_mode().harmless,
+          false,
+          true};
+}
+
+inline const std::vector<tested_mode> tested_modes{
+  nftables_mode(), iptables_mode(iptables::back_end::nft),
+  iptables_mode(iptables::back_end::legacy), ipvs_mode(), userspace_mode()};
 
 } // namespace troupe::netd

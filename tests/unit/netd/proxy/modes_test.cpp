@@ -14,7 +14,10 @@ const std::vector<ip_family> both_families{ip_family::v4, ip_family::v6};
 result<std::string> traces() {
   return shell(
     "nft list tables | grep troupe | sort; for p in iptables ip6tables; do for b in nft "
-    "legacy; do $p-$b-save 2>/dev/null | grep TROUPE | sed s/^/$p-$b/ | sort; done; done");
+    "legacy; do $p-$b-save 2>/dev/null | grep TROUPE | sed s/^/$p-$b/ | sort; done; done; "
+    "for v in 4 6; do ip -$v rule | grep fwmark || :; ip -$v route show table all proto 84; done; "
+    "[ ! -e /proc/net/ip_vs ] || grep -c ^FWM /proc/net/ip_vs | sed /^0/d; ls "
+    + tested_data_dir);
 }
 
 /// In both families.
@@ -39,7 +42,7 @@ result<void> change_mode(const tested_mode& from, const tested_mode& to) {
   };
   CHECK_RETURN(serve(to, {tested_family}, 8080));
   OR_RETURN(const auto fresh, traces());
-  CHECK_RETURN(remove_all_proxies(to.choice.data_dir));
+  CHECK_RETURN(remove_all_proxies(tested_data_dir));
   OR_RETURN(const auto none, traces());
   CHECK_RETURN(expect(!fresh.empty() && none.empty(), "without a mode there is nothing: " + none));
 
@@ -55,9 +58,11 @@ result<void> change_mode(const tested_mode& from, const tested_mode& to) {
   }};
   CHECK_RETURN(serve(to, {tested_family}, 8080));
   client = {};
-  CHECK_RETURN(expect(failed == 0, "no new connection fails meanwhile"));
   CHECK_RETURN(expect_answer("10.96.0.20", 80, "b", "afterwards"));
-  CHECK_RETURN(lasting.check());
+  if (!from.carries || from.name == to.name) {
+    CHECK_RETURN(expect(failed == 0, "no new connection fails meanwhile"));
+    CHECK_RETURN(lasting.check());
+  }
   OR_RETURN(const auto now, traces());
   return expect(now == fresh, "nothing stays of the other mode and the other family: " + now);
 }

@@ -1,66 +1,9 @@
 // What pods and other machines meet at a node, in every mode, and whose address endpoints see.
 #include "netd/host/bridged.hpp"
-#include "netd/host/sysctl.hpp"
-#include "tests/unit/netd/podnet/spaces.hpp"
-#include "tests/unit/netd/proxy/spaces.hpp"
-
-#include <list>
+#include "tests/unit/netd/proxy/site.hpp"
 
 namespace troupe::netd {
 namespace {
-
-result<void> inside(const spaces::space& where, const std::function<result<void>()>& body) {
-  result<void> out = failure{.message = "enter a namespace"};
-  std::jthread{[&] {
-    if (spaces::enter(where))
-      out = body();
-  }}.join();
-  return out;
-}
-
-/// The node is the caller's namespace. Each of the others tells at port 8080 whom it sees.
-struct small_site {
-  spaces::space pod;       // 10.244.1.2
-  spaces::space other_pod; // 10.244.1.3
-  spaces::space world;     // 192.0.2.9
-  std::list<named_server> servers;
-
-  static result<void> prepare() {
-    CHECK_RETURN(host::write_sysctl("net/ipv6/conf/default/accept_dad", "0"));
-    return host::set_up("lo");
-  }
-
-  result<void> join(const spaces::space& who, const std::string& bridge, const std::string& address,
-                    const std::string& gateway) {
-    const auto port = "v" + std::to_string(servers.size());
-    CHECK_RETURN(inside(who, prepare));
-    CHECK_RETURN(host::create_veth(port, bridge, "eth0", who.pid()));
-    CHECK_RETURN(shell("ip link set " + port + " type bridge_slave hairpin "
-                       + (bridge == "cbr0" ? "on" : "off")));
-    CHECK_RETURN(until_local(gateway));
-    return inside(who, [&]() -> result<void> {
-      CHECK_RETURN(host::set_up("eth0"));
-      CHECK_RETURN(host::add_address("eth0", ip(address + "/24")));
-      CHECK_RETURN(until_local(address));
-      CHECK_RETURN(shell("ip route add default via " + ip(gateway)));
-      servers.emplace_back(address, 8080);
-      return {};
-    });
-  }
-
-  result<void> make() {
-    CHECK_RETURN(prepare());
-    for (const auto* forwarding : {"net/ipv4/ip_forward", "net/ipv6/conf/all/forwarding"})
-      CHECK_RETURN(host::write_sysctl(forwarding, "1"));
-    CHECK_RETURN(host::create_bridge("cbr0", ip("10.244.1.1/24"), "02:00:00:00:00:01"));
-    CHECK_RETURN(host::create_bridge("uplink", ip("192.0.2.1/24"), "02:00:00:00:00:02"));
-    CHECK_RETURN(join(pod, "cbr0", "10.244.1.2", "10.244.1.1"));
-    CHECK_RETURN(join(other_pod, "cbr0", "10.244.1.3", "10.244.1.1"));
-    CHECK_RETURN(join(world, "uplink", "192.0.2.9", "192.0.2.1"));
-    CHECK_RETURN(shell("ip route add default via " + ip("192.0.2.9")));
-    return {};
-  }
-};
 
 route_changes routed_ways() {
   const endpoint_set pod{{ip("10.244.1.2"), 8080}};
@@ -71,6 +14,8 @@ route_changes routed_ways() {
                      {"", 30082, {}, true, false, true}, // likewise, without an endpoint here
                      {"", 30082, pod},
                      {"", 30083, {}},
+                     {ip("10.96.0.1"), 443, {{ip("192.0.2.1"), 6443}}},
+                     {ip("10.96.0.2"), 80, {{ip("192.0.2.9"), 8080}}},
                      {ip("198.51.100.1"), 80, pod, false, true, false, {ip("192.0.2.8/30")}},
                      {ip("198.51.100.2"), 80, {}}});
   return only({route});
@@ -80,6 +25,7 @@ TEST_CASE("proxy: pods and other machines reach Services, and are seen as they s
   in_every_mode([](const tested_mode& mode) -> result<void> {
     small_site site;
     CHECK_RETURN(site.make());
+    const named_server on_node{"192.0.2.1", 6443};
     OR_RETURN(auto table, open_mode(mode));
     CHECK_RETURN(table->apply(routed_ways()));
     // As portmap and Docker write theirs.
@@ -101,6 +47,8 @@ TEST_CASE("proxy: pods and other machines reach Services, and are seen as they s
       {"a pod keeps its address", site.other_pod, {"10.96.0.20", 80}, neighbour},
       {"a pod reaches itself", site.pod, {"10.96.0.20", 80}, gateway},
       {"a pod leaves with the node's address", site.pod, {"192.0.2.9", 8080}, ip("192.0.2.1")},
+      {"an endpoint on the node sees the pod", site.pod, {"10.96.0.1", 443}, ip("10.244.1.2")},
+      {"an endpoint outside sees the node", site.pod, {"10.96.0.2", 80}, ip("192.0.2.1")},
       {"an address without a Service", site.pod, {"10.96.0.21", 80}, "refused"},
       {"a cluster IP from outside", site.world, {"10.96.0.20", 80}, gateway},
       {"a node port goes before a host port", site.world, {"192.0.2.1", 30080}, gateway},
@@ -114,7 +62,38 @@ TEST_CASE("proxy: pods and other machines reach Services, and are seen as they s
     for (const auto& r : rows)
       CHECK_RETURN(
         inside(r.from, [&] { return expect_answer(r.to.ip, r.to.port, r.answer, r.what); }));
+    CHECK_RETURN(expect_answer("10.96.0.20", 80, gateway, "the node reaches a pod"));
     return table->verify();
+  });
+}
+
+TEST_CASE("proxy: a pod that uses one UDP port for two Services has each answer from its own") {
+  in_every_mode([](const tested_mode& mode) -> result<void> {
+    small_site site;
+    CHECK_RETURN(site.make());
+    std::optional<test_socket> in_pod;
+    CHECK_RETURN(inside(site.pod, [&] {
+      return expect(in_pod.emplace(SOCK_DGRAM).serve("10.244.1.2", 53), "bind");
+    }));
+    const test_socket on_node{SOCK_DGRAM};
+    CHECK_RETURN(expect(on_node.serve("192.0.2.1", 5353), "bind"));
+    auto route = web({{"10.244.1.2", 53}});
+    route.over = protocol::udp;
+    route.ways.push_back({ip("10.96.0.10"), 80, {{ip("192.0.2.1"), 5353}}});
+    OR_RETURN(auto table, open_mode(mode));
+    CHECK_RETURN(table->apply(only({route})));
+    return inside(site.other_pod, [&]() -> result<void> {
+      const test_socket client{SOCK_DGRAM};
+      CHECK_RETURN(expect(client.serve("10.244.1.3", 40000), "bind"));
+      for (int round = 0; round < 4; ++round) {
+        const std::string question(round < 2 ? 10 : 4000, 'x'); // the second kind is fragmented
+        client.call(round % 2 == 0 ? "10.96.0.20" : "10.96.0.10", 80); // it hears nobody else
+        client.say(question);
+        (round % 2 == 0 ? *in_pod : on_node).echo();
+        CHECK_RETURN(expect(client.hear() == question.substr(0, 1024), "the answer"));
+      }
+      return {};
+    });
   });
 }
 

@@ -5,6 +5,7 @@
 #include "netd/host/command.hpp"
 #include "netd/host/link.hpp"
 #include "netd/host/route.hpp"
+#include "netd/proxy/userspace/process.hpp"
 #include "tests/unit/netd/packets/samples.hpp"
 #include "tests/unit/netd/proxy/modes.hpp"
 
@@ -14,6 +15,7 @@
 #include <arpa/inet.h>
 #include <array>
 #include <cstdio>
+#include <filesystem>
 #include <functional>
 #include <netdb.h>
 #include <poll.h>
@@ -27,6 +29,7 @@ namespace troupe::netd {
 
 /// Only the child process of a test changes it.
 inline ip_family tested_family = ip_family::v4;
+inline std::string tested_data_dir; // a new one for each namespace
 inline std::string ip(const std::string& ipv4) { return packets::as(tested_family, ipv4); }
 inline const proxy_options options = packets::sample_options(ip_family::v4);
 
@@ -81,6 +84,7 @@ inline result<void> make_node(const std::vector<std::string>& more = {}) {
 inline result<std::unique_ptr<service_proxy>>
 open_mode(const tested_mode& mode, const std::vector<ip_family>& families = {tested_family}) {
   auto choice = mode.choice;
+  choice.data_dir = tested_data_dir;
   for (const auto family : families)
     choice.families.push_back(packets::sample_options(family));
   return open_proxy(std::move(choice));
@@ -95,6 +99,8 @@ inline void in_own_namespace(const std::function<result<void>()>& body,
     MESSAGE("skipped: needs root to make network namespaces");
     return;
   }
+  tested_data_dir = std::filesystem::temp_directory_path() / "troupe-XXXXXX";
+  REQUIRE(mkdtemp(tested_data_dir.data()) != nullptr);
   auto pid = fork();
   if (pid == 0) {
     if (unshare(CLONE_NEWNET) != 0)
@@ -107,6 +113,8 @@ inline void in_own_namespace(const std::function<result<void>()>& body,
   }
   int status = -1;
   waitpid(pid, &status, 0);
+  CHECK(userspace::stop_proxies(tested_data_dir).has_value());
+  std::filesystem::remove_all(tested_data_dir);
   if (WIFEXITED(status) && WEXITSTATUS(status) == refused)
     MESSAGE("skipped: this machine cannot run that proxy mode");
   else
@@ -157,6 +165,7 @@ public:
     pollfd one{.fd = fd_, .events = POLLIN, .revents = 0};
     return poll(&one, 1, 30'000) == 1;
   }
+  int get() const { return fd_; }
   bool is_open() const { return fd_ >= 0; }
   void end() const { shutdown(fd_, SHUT_RDWR); }
 
@@ -169,6 +178,15 @@ public:
     std::array<char, 1024> text{};
     const auto n = recv(fd_, text.data(), text.size(), flags);
     return {text.data(), n < 0 ? 0 : static_cast<std::size_t>(n)};
+  }
+  /// Sends one datagram back.
+  void echo() const {
+    std::array<char, 8192> text{};
+    sockaddr_storage room{};
+    auto* from = reinterpret_cast<sockaddr*>(&room);
+    socklen_t size = sizeof room;
+    if (const auto n = recvfrom(fd_, text.data(), text.size(), 0, from, &size); n > 0)
+      sendto(fd_, text.data(), static_cast<std::size_t>(n), 0, from, size);
   }
   /// Its address.
   std::string peer() const {

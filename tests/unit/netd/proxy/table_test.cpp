@@ -12,6 +12,7 @@ TEST_CASE("proxy: any series of states is applied by differences, and is read ba
   in_every_mode([](const tested_mode& mode) -> result<void> {
     OR_RETURN(auto table, open_mode(mode));
     random_source random{7};
+    CHECK_RETURN(host::set_up("lo"));
     packets::orders given{.options = packets::sample_options(tested_family)};
     for (int round = 0; round < 12; ++round) {
       route_changes changes{.services = {}, .whole = round == 8};
@@ -51,7 +52,7 @@ TEST_CASE("proxy: whatever somebody changes in its rules is noticed and repaired
       CHECK_RETURN(shell(damage));
       CHECK_RETURN(repairs(damage));
     }
-    CHECK_RETURN(remove_all_proxies(mode.choice.data_dir));
+    CHECK_RETURN(remove_all_proxies(tested_data_dir));
     return repairs("a removal");
   });
 }
