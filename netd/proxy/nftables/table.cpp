@@ -137,7 +137,9 @@ result<void> nft_table::remove() {
   if (detour_ != nullptr && !exists())
     return {};
   const auto table = "table " + table_of(options_) + "\n";
-  if (run("list tables\n").value_or("").find(table) != std::string::npos)
+  // Not `list tables`: for that nft 1.0.6 reads all rules and elements.
+  const auto all = run("list chains\n").value_or("");
+  if (all.find("table " + table_of(options_) + " {") != std::string::npos)
     CHECK_RETURN(run("add " + table + "delete " + table)); // it may have gone meanwhile
   return {};
 }
