@@ -13,26 +13,31 @@ namespace {
 using checkup::severity;
 
 constexpr std::size_t longest_commands = 400; // a longer fix would be cut
-constexpr const char* legacy_names = "/proc/net/ip_tables_names";
 
-std::string program_of(dialect d) {
-  return d == dialect::iptables ? "iptables-nft" : "iptables-legacy";
+std::string legacy_names(ip_family of) {
+  return host::content_of(of == ip_family::v4 ? "/proc/net/ip_tables_names"
+                                              : "/proc/net/ip6_tables_names");
 }
 
-result<table> load_iptables(dialect d) {
-  OR_RETURN(auto text, host::output_of({program_of(d) + "-save", "-t", "filter"}));
-  return read_iptables(d, text);
+std::string program_of(dialect d, ip_family of) {
+  return std::string{of == ip_family::v4 ? "iptables" : "ip6tables"}
+         + (d == dialect::iptables ? "-nft" : "-legacy");
+}
+
+result<table> load_iptables(dialect d, ip_family of) {
+  OR_RETURN(auto text, host::output_of({program_of(d, of) + "-save", "-t", "filter"}));
+  return read_iptables(d, text, of);
 }
 
 /// The same table with all that it has now.
 result<table> load(const table& t) {
   if (t.speaks != dialect::nftables)
-    return load_iptables(t.speaks);
+    return load_iptables(t.speaks, t.family);
   if (!has_plain_names(t))
     return failure{.message = "the table " + printable_line(t.name) + " has unusual names"};
   OR_RETURN(auto text, host::output_of({"nft", "--json", "--terse", "list table " + t.name}));
-  auto all = read_nftables(text);
-  return all.empty() ? table{.name = t.name} : std::move(all.front());
+  auto all = read_nftables(text, t.family);
+  return all.empty() ? table{.name = t.name, .family = t.family} : std::move(all.front());
 }
 
 struct loaded {
@@ -40,7 +45,7 @@ struct loaded {
   std::vector<std::string> failures;
 };
 
-loaded load_all() {
+loaded load_all(ip_family of) {
   loaded out;
   auto take = [&](result<table> one) {
     if (one)
@@ -51,28 +56,30 @@ loaded load_all() {
   auto chains = host::output_of({"nft", "--json", "list", "chains"});
   if (!chains)
     out.failures.push_back(chains.error().message);
-  for (const auto& t : read_nftables(chains ? *chains : "")) {
+  for (const auto& t : read_nftables(chains ? *chains : "", of)) {
+    const auto name = t.name.starts_with("inet ") ? "" : t.name.substr(t.name.find(' ') + 1);
     auto of_iptables =
       t.chains.contains("INPUT") || t.chains.contains("FORWARD") || t.chains.contains("OUTPUT");
     // iptables gives up a table in which it finds rules of nft, so its own gets none.
-    if (t.name == "ip filter" && of_iptables)
-      if (auto read = load_iptables(dialect::iptables); read && !read->chains.empty()) {
+    if (name == "filter" && of_iptables)
+      if (auto read = load_iptables(dialect::iptables, of); read && !read->chains.empty()) {
         take(std::move(read));
         continue;
       }
-    auto not_for_filters = t.name == "ip mangle" || t.name == "ip raw" || t.name == "ip security";
-    if (t.name != "ip troupe" && !(of_iptables && not_for_filters))
+    auto not_for_filters = name == "mangle" || name == "raw" || name == "security";
+    if (name != "troupe" && t.name != "inet troupe-overlay" && !(of_iptables && not_for_filters))
       take(load(t));
   }
-  if (host::content_of(legacy_names).find("filter") != std::string::npos)
-    take(load_iptables(dialect::iptables_legacy));
+  if (legacy_names(of).find("filter") != std::string::npos)
+    take(load_iptables(dialect::iptables_legacy, of));
   return out;
 }
 
 result<std::string> run_script(const table& in, const std::string& script) {
   if (in.speaks == dialect::nftables)
     return host::output_of({"nft", "-f", "-"}, script);
-  return host::output_of({program_of(in.speaks) + "-restore", "--noflush", "--wait=5"}, script);
+  return host::output_of({program_of(in.speaks, in.family) + "-restore", "--noflush", "--wait=5"},
+                         script);
 }
 
 std::string place_of(const table& t, const std::string& chain) {
@@ -92,11 +99,11 @@ std::string purposes_of(const std::vector<need>& some) {
 /// Empty: they are too long for a finding.
 std::string lasting_commands(const table& t, const std::string& base, std::vector<need> some,
                              const situation& s) {
-  std::vector<netd::ipv4_range> all;
+  std::vector<ip_range> all;
   auto networks = s.members;
   networks.push_back(s.segment);
   for (const auto& one : networks)
-    if (auto range = netd::ipv4_range::parse(one))
+    if (auto range = ip_range::parse(one))
       all.push_back(*range);
   for (auto& n : some)
     for (auto* side : {&n.from, &n.to})
@@ -112,6 +119,7 @@ std::string commands_for_newcomers(const table& t, const std::string& base, situ
     return {};
   const auto pods = std::exchange(s.pods, {});
   s.members = {s.segment};
+  s.carriers.clear();
   auto all = needs_of(s);
   std::erase_if(all, [](const need& n) { return n.answers; });
   auto dropped = judge(t, base, all, pods, own_chain(t, hook::input)).dropped;
@@ -186,10 +194,12 @@ struct tending {
 
 } // namespace
 
-bool has_legacy_tables() { return !host::content_of(legacy_names).empty(); }
+bool has_legacy_tables() {
+  return !legacy_names(ip_family::v4).empty() || !legacy_names(ip_family::v6).empty();
+}
 
 checkup::findings tend(const situation& s, bool manage) {
-  auto there = load_all();
+  auto there = load_all(family_of(s.address));
   tending work{s, manage};
   for (auto& t : there.tables) {
     std::map<std::string, hook> bases;
@@ -209,7 +219,7 @@ checkup::findings tend(const situation& s, bool manage) {
 
 checkup::findings look_at_ports(const situation& s) {
   checkup::findings out;
-  for (const auto& t : load_all().tables)
+  for (const auto& t : load_all(family_of(s.address)).tables)
     for (const auto& [name, c] : t.chains)
       if (auto commands = commands_for_newcomers(t, name, s);
           !commands.empty() && !t.chains.contains(own_chain(t, hook::input)))
@@ -221,10 +231,11 @@ checkup::findings look_at_ports(const situation& s) {
 
 result<void> remove_rules() {
   result<void> first;
-  for (const auto& t : load_all().tables) // what cannot be read was never written
-    if (auto script = removal_script(t); !script.empty())
-      if (auto done = run_script(t, script); !done && first)
-        first = done.error();
+  for (const auto of : {ip_family::v4, ip_family::v6})
+    for (const auto& t : load_all(of).tables) // what cannot be read was never written
+      if (auto script = removal_script(t); !script.empty())
+        if (auto done = run_script(t, script); !done && first)
+          first = done.error();
   return first;
 }
 

@@ -12,25 +12,30 @@ constexpr std::size_t most_sampled = 16;   // networks of members
 
 /// An address of the machine's own network that is no member's, if there is one.
 std::string neighbour_of(const situation& s) {
-  auto segment = netd::ipv4_range::parse(s.segment);
+  auto segment = ip_range::parse(s.segment);
   for (std::uint32_t n = 2; segment && n < 250; ++n) {
-    const netd::ipv4_range one{segment->base + n};
-    auto has = [&](const std::string& member) {
-      return netd::ipv4_range::parse(member).value_or(one).holds(one);
+    auto one = segment->address(n);
+    auto has = [at = netd::range_of(one)](const std::string& member) {
+      return netd::range_of(member).holds(at);
     };
-    if (segment->holds(one) && one.text() != s.address && std::ranges::none_of(s.members, has))
-      return one.text();
+    if (!one.empty() && one != s.address && std::ranges::none_of(s.members, has))
+      return one;
   }
-  return "198.51.100.77";
+  return family_of(s.address) == ip_family::v4 ? "198.51.100.77" : "2001:db8:77::77";
+}
+
+/// One address of each of the first networks.
+std::vector<std::string> samples_of(const std::vector<std::string>& networks) {
+  std::vector<std::string> out;
+  for (const auto& one : networks)
+    if (out.size() < most_sampled)
+      out.push_back(netd::address_in(one, one.find('/') == std::string::npos ? 0 : 1));
+  return out;
 }
 
 class need_list {
 public:
-  explicit need_list(const situation& s) : s_(s) {
-    for (const auto& one : s.members)
-      if (members_.size() < most_sampled)
-        members_.push_back(netd::address_in(one, one.find('/') == std::string::npos ? 0 : 1));
-  }
+  explicit need_list(const situation& s) : s_(s), members_(samples_of(s.members)) {}
 
   void of_pods() {
     const auto neighbour = neighbour_of(s_);
@@ -93,6 +98,34 @@ public:
         members_);
   }
 
+  void of_carrier(const carrier_port& c) {
+    const addresses here{c.in_use ? s_.address : ""};
+    auto both_ways = [&](const std::string& whom, const addresses& them, std::uint16_t their_port) {
+      const need any{.protocol = c.protocol, .untracked = c.protocol == "udp"};
+      auto in = any;
+      auto out = any;
+      in.at = hook::input;
+      in.of = c.of + " from " + whom;
+      in.from = out.to = them;
+      in.ports = {c.port};
+      out.at = hook::output;
+      out.of = c.of + " to " + whom;
+      out.ports = {their_port};
+      add(in, samples_of(them), here);
+      add(out, here, samples_of(them));
+    };
+    if (!s_.members.empty())
+      both_ways("members", s_.members, c.port);
+    if (c.routers.empty())
+      return;
+    constexpr std::uint16_t routers_port = 179;
+    both_ways("routers", c.routers, routers_port);
+    add({.at = hook::input, .of = "answers of routers", .from = c.routers, .answers = true},
+        samples_of(c.routers), here);
+    add({.at = hook::output, .of = "answers to routers", .to = c.routers, .answers = true}, here,
+        samples_of(c.routers));
+  }
+
   std::vector<need> all;
 
 private:
@@ -115,7 +148,7 @@ private:
           if (!source.empty() && !destination.empty())
             n.samples.push_back({side(source), side(destination), source, destination,
                                  n.protocol.empty() ? "tcp" : n.protocol, port, n.answers,
-                                 n.translated});
+                                 n.translated, n.untracked});
   }
 
   const situation& s_;
@@ -130,6 +163,8 @@ std::vector<need> needs_of(const situation& s) {
     out.of_pods();
   if (!s.members.empty())
     out.of_members();
+  for (const auto& one : s.carriers)
+    out.of_carrier(one);
   return std::move(out.all);
 }
 

@@ -5,7 +5,17 @@
 
 namespace troupe::firewall {
 
-/// Addresses are IPv4, networks are CIDRs.
+/// A port by which the members carry pods' packets, or their routes.
+struct carrier_port {
+  std::string of;       // "VXLAN"
+  std::string protocol; // "udp": an overlay, whose packets are not tracked; or "tcp"
+  std::uint16_t port = 0;
+  bool in_use = true; // false: it is opened with the others, but no table is judged by it
+  std::vector<std::string> routers{}; // networks: BGP peers that are no members
+  bool operator==(const carrier_port&) const = default;
+};
+
+/// Addresses are of one IP family, that of `address`. Networks are CIDRs.
 struct situation {
   std::string pods{}; // of the whole cluster; empty: this machine runs none
   std::string bridge{};
@@ -19,6 +29,7 @@ struct situation {
   std::vector<std::uint16_t> ports{};        // TCP, of Troupe on this machine
   std::vector<std::uint16_t> member_ports{}; // likewise on the members
   bool all_members = true;                   // false: rules for others may be right, and stay
+  std::vector<carrier_port> carriers{};
   bool operator==(const situation&) const = default;
 };
 
@@ -35,6 +46,7 @@ struct need {
   bool translated = false;       // only those whose destination was
   bool marked = false;           // only those that the service rules masquerade
   bool vital = false;            // a node cannot serve pods if its first sample is dropped
+  bool untracked = false;
   std::vector<packet> samples{}; // by which a table is judged
 };
 

@@ -34,7 +34,7 @@ field field_named(const std::string& name) {
     {field::out, {"-o", "oif", "oifname"}},
     {field::source, {"-s", "--src-range", "saddr"}},
     {field::destination, {"-d", "--dst-range", "daddr"}},
-    {field::protocol, {"-p", "protocol", "l4proto"}},
+    {field::protocol, {"-p", "protocol", "l4proto", "nexthdr"}},
     {field::source_port, {"--sport", "--sports", "sport"}},
     {field::port, {"--dport", "--dports", "dport"}},
     {field::state, {"--ctstate", "--state", "state", "status"}},
@@ -52,7 +52,8 @@ condition condition_of(const std::string& option, bool negated, std::string valu
     out.any = {value};
     return out;
   }
-  std::ranges::replace(value, ':', '-');
+  if (out.of == field::port || out.of == field::source_port)
+    std::ranges::replace(value, ':', '-');
   std::istringstream parts{lowered(value)};
   for (std::string part; std::getline(parts, part, ',');)
     out.any.push_back(part);
@@ -121,7 +122,9 @@ void add_match(rule& to, const json& left, const std::string& op, const json& ri
   const auto layer = word_of(member(payload, "protocol"));
   if (layer == "ip6" || layer == "icmpv6")
     to.all.push_back({.of = field::family, .any = {"ipv6"}});
-  else if (!layer.empty() && layer != "ip" && layer != "th" && layer != "ether")
+  else if (layer == "ip")
+    to.all.push_back({.of = field::family, .any = {"ipv4"}});
+  if (!layer.empty() && layer != "ip" && layer != "ip6" && layer != "th" && layer != "ether")
     to.all.push_back({.of = field::protocol, .any = {layer}});
   const auto key = word_of(member(member(left, "meta"), "key"));
   const auto tracked = word_of(member(member(left, "ct"), "key"));
@@ -176,8 +179,9 @@ void add_nft_rule(chain& to, const json& said) {
 
 } // namespace
 
-table read_iptables(dialect speaks, std::string_view text) {
-  table out{.speaks = speaks, .name = "ip filter"};
+table read_iptables(dialect speaks, std::string_view text, ip_family of) {
+  table out{
+    .speaks = speaks, .name = of == ip_family::v4 ? "ip filter" : "ip6 filter", .family = of};
   std::istringstream lines{std::string{text}};
   for (std::string line; std::getline(lines, line);) {
     std::istringstream words{line};
@@ -194,7 +198,7 @@ table read_iptables(dialect speaks, std::string_view text) {
   return out;
 }
 
-std::vector<table> read_nftables(std::string_view text) {
+std::vector<table> read_nftables(std::string_view text, ip_family of) {
   const auto said = json::parse(text, nullptr, false);
   std::map<std::string, table> all;
   std::set<std::string> dormant;
@@ -218,7 +222,9 @@ std::vector<table> read_nftables(std::string_view text) {
   std::vector<table> out;
   for (auto& [name, t] : all) {
     t.name = name;
-    if ((name.starts_with("ip ") || name.starts_with("inet ")) && !dormant.contains(name)
+    t.family = of;
+    if ((name.starts_with(of == ip_family::v4 ? "ip " : "ip6 ") || name.starts_with("inet "))
+        && !dormant.contains(name)
         && std::ranges::any_of(t.chains, [](const auto& c) { return c.second.at.has_value(); }))
       out.push_back(std::move(t));
   }

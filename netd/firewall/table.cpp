@@ -1,27 +1,24 @@
 #include "netd/firewall/table.hpp"
 
-#include "netd/model/ranges.hpp"
-
 #include <algorithm>
 #include <cstdlib>
 
 namespace troupe::firewall {
 namespace {
 
-using netd::ipv4_range;
-
 constexpr std::uint16_t some_source_port = 45678;
 constexpr int deepest_jump = 16; // the kernel's limit
 constexpr std::size_t most_steps = 1'000'000;
 
 bool names_address(const std::string& value, const std::string& address) {
-  auto one = ipv4_range::parse(address);
+  auto one = ip_range::parse(address);
   auto dash = value.find('-');
-  auto first = ipv4_range::parse(value.substr(0, dash));
+  auto first = ip_range::parse(value.substr(0, dash));
   if (!one || !first || dash == std::string::npos)
     return one && first && first->holds(*one);
-  auto last = ipv4_range::parse(value.substr(dash + 1));
-  return last && first->base <= one->base && one->base <= last->base;
+  auto last = ip_range::parse(value.substr(dash + 1));
+  return last && first->family == one->family && first->base <= one->base
+         && one->base <= last->base;
 }
 
 bool names_port(const std::string& value, std::uint16_t port) {
@@ -44,9 +41,13 @@ bool names(field of, const std::string& value, const packet& p) {
   case field::source_port: return names_port(value, some_source_port);
   case field::port: return names_port(value, p.port);
   case field::state:
-    return value == (p.answer ? "established" : "new") || (p.translated && value == "dnat");
+    return value
+             == (p.untracked ? "untracked"
+                 : p.answer  ? "established"
+                             : "new")
+           || (p.translated && value == "dnat");
   case field::kind: return value == (p.out.empty() ? "local" : "unicast");
-  case field::family: return value == "ipv4";
+  case field::family: return value == (family_of(p.source) == ip_family::v4 ? "ipv4" : "ipv6");
   case field::unknown: break;
   }
   return false;
@@ -64,8 +65,8 @@ std::optional<bool> matches(const rule& r, const packet& p) {
 }
 
 bool is_aimed(const rule& r, const std::string& pods) {
-  auto holds_pods = [all = ipv4_range::parse(pods)](const std::string& value) {
-    auto range = ipv4_range::parse(value);
+  auto holds_pods = [all = ip_range::parse(pods)](const std::string& value) {
+    auto range = ip_range::parse(value);
     return range && all && range->holds(*all);
   };
   return std::ranges::any_of(r.all, [&](const condition& c) {

@@ -1,6 +1,8 @@
 // A table of the machine's firewall, whichever program made it, and what it does to a packet. Pure.
 #pragma once
 
+#include "config/base/ip_range.hpp"
+
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -21,9 +23,9 @@ enum class field : std::uint8_t {
   protocol,    // "tcp"
   source_port, // numbers and FIRST-LAST
   port,
-  state,   // "new", "established", "dnat"
+  state,   // "new", "established", "untracked", "dnat"
   kind,    // of the destination: "local", "unicast"
-  family,  // "ipv4"
+  family,  // "ipv4", "ipv6"
   unknown, // a named set, a mark, flags: it may hold or not
 };
 
@@ -54,12 +56,13 @@ struct table {
   dialect speaks = dialect::nftables;
   std::string name{}; // with its family: "inet filter"
   std::map<std::string, chain> chains{};
+  ip_family family = ip_family::v4; // of the packets that it was read for
 };
 
 /// From `iptables-save -t filter`. What cannot be understood is field::unknown, or left out.
-table read_iptables(dialect speaks, std::string_view text);
-/// From `nft --json list ...`: the tables that can filter IPv4 and are not dormant.
-std::vector<table> read_nftables(std::string_view json);
+table read_iptables(dialect speaks, std::string_view text, ip_family of = ip_family::v4);
+/// From `nft --json list ...`: the tables that can filter that family and are not dormant.
+std::vector<table> read_nftables(std::string_view json, ip_family of = ip_family::v4);
 
 struct packet {
   std::string in{}; // interfaces; empty: none
@@ -70,6 +73,7 @@ struct packet {
   std::uint16_t port = 0;
   bool answer = false;     // of an established connection
   bool translated = false; // its destination was
+  bool untracked = false;
 };
 
 struct fate {

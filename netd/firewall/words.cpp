@@ -18,12 +18,14 @@ std::string ports_of(const need& n) {
   return joined(out, ",");
 }
 
-std::string nft_words(const need& n) {
+std::string nft_words(const table& in, const need& n) {
+  const bool six = in.family == ip_family::v6;
+  const std::string ip = six ? "ip6" : "ip";
   auto set = [](const texts& all) { return all.size() == 1 ? all[0] : "{ " + joined(all) + " }"; };
   std::string out = n.in.empty() ? "" : "iifname \"" + n.in + "\" ";
-  out += n.from.empty() ? "" : "ip saddr " + set(n.from) + ' ';
-  out += n.to.empty() ? "" : "ip daddr " + set(n.to) + ' ';
-  out += n.from.empty() && n.to.empty() ? "ip version 4 " : "";
+  out += n.from.empty() ? "" : ip + " saddr " + set(n.from) + ' ';
+  out += n.to.empty() ? "" : ip + " daddr " + set(n.to) + ' ';
+  out += n.from.empty() && n.to.empty() ? ip + (six ? " version 6 " : " version 4 ") : "";
   out += n.ports.empty() ? "" : n.protocol + " dport { " + ports_of(n) + " } ";
   out += n.answers ? "ct state established,related " : "";
   out += n.translated ? "ct status dnat " : "";
@@ -73,7 +75,7 @@ std::vector<own_rule> own_rules(const table& in, hook at, const std::vector<need
   };
   for (const auto& n : all) {
     if (n.at == at && in.speaks == dialect::nftables)
-      add(n, nft_words(n));
+      add(n, nft_words(in, n));
     else if (n.at == at)
       for (const auto& one : singles_of(n))
         add(one, iptables_words(one));
@@ -101,9 +103,10 @@ std::string ufw_command(const need& n) {
 }
 
 /// Forwarded packets are a matter of policies, and those to the machine one of its default zone.
-void add_firewalld_commands(texts& to, const need& n) {
+void add_firewalld_commands(texts& to, const need& n, ip_family of) {
   const std::string command = "firewall-cmd --permanent ";
-  const auto rule = "--add-rich-rule='rule family=ipv4"
+  const auto rule = std::string{"--add-rich-rule='rule family=ipv"}
+                    + (of == ip_family::v4 ? '4' : '6')
                     + (n.from.empty() ? "" : " source address=" + n.from[0])
                     + (n.to.empty() ? "" : " destination address=" + n.to[0]);
   if (n.at == hook::forward)
@@ -124,7 +127,9 @@ void add_firewalld_commands(texts& to, const need& n) {
 std::string own_chain(const table& in, hook at) {
   const char* names[2][3] = {{"TROUPE-INPUT", "TROUPE-FORWARD", "TROUPE-OUTPUT"},
                              {"troupe-input", "troupe-forward", "troupe-output"}};
-  return names[in.speaks == dialect::nftables ? 1 : 0][static_cast<std::size_t>(at)];
+  const bool shared = in.family == ip_family::v6 && in.name.starts_with("inet ");
+  return names[in.speaks == dialect::nftables ? 1 : 0][static_cast<std::size_t>(at)]
+         + std::string{shared ? "6" : ""};
 }
 
 bool has_rules_for(const table& in, hook at, const std::vector<need>& all) {
@@ -184,14 +189,14 @@ std::string commands_for(const table& in, const std::string& base, const std::ve
   texts out;
   for (const auto& n : some) {
     if (owner == "nftables")
-      out.push_back(joined({"nft 'insert rule", in.name, base, nft_words(n) + '\''}, " "));
-    else if (owner.starts_with("iptables"))
+      out.push_back(joined({"nft 'insert rule", in.name, base, nft_words(in, n) + '\''}, " "));
+    else if (owner.starts_with("ip"))
       out.push_back(joined({owner, "-I", base, iptables_words(n)}, " "));
     else if (owner == "ufw")
       std::ranges::transform(singles_of(n), std::back_inserter(out), ufw_command);
     else
       for (const auto& one : singles_of(n))
-        add_firewalld_commands(out, one);
+        add_firewalld_commands(out, one, in.family);
   }
   if (owner == "firewalld")
     out.emplace_back("firewall-cmd --reload");
@@ -205,9 +210,11 @@ std::string commands_for(const table& in, const std::string& base, const std::ve
 std::string owner_of(const table& t) {
   if (t.speaks == dialect::nftables)
     return t.name == "inet firewalld" ? "firewalld" : "nftables";
-  if (t.chains.contains("ufw-user-input")) // only while it is enabled
+  if (t.chains.contains("ufw-user-input")
+      || t.chains.contains("ufw6-user-input")) // only while it is enabled
     return "ufw";
-  return t.speaks == dialect::iptables ? "iptables" : "iptables-legacy";
+  return std::string{t.family == ip_family::v4 ? "iptables" : "ip6tables"}
+         + (t.speaks == dialect::iptables ? "" : "-legacy");
 }
 
 bool has_plain_names(const table& t) {

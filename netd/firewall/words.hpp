@@ -5,7 +5,8 @@
 
 namespace troupe::firewall {
 
-/// Troupe's chain for that hook: "TROUPE-INPUT", or in nftables "troupe-input".
+/// Troupe's chain for that hook: "TROUPE-INPUT", or in nftables "troupe-input". In a table for
+/// both families, IPv6 has "troupe-input6".
 std::string own_chain(const table& in, hook at);
 /// That chain has the rules for these needs, and no others.
 bool has_rules_for(const table& in, hook at, const std::vector<need>& all);
@@ -21,7 +22,7 @@ std::string removal_script(const table& in);
 /// theirs.
 std::string commands_for(const table& in, const std::string& base, const std::vector<need>& some);
 
-/// "iptables", "iptables-legacy", "ufw", "firewalld", "nftables".
+/// "iptables", "iptables-legacy", the same for ip6tables, "ufw", "firewalld", "nftables".
 std::string owner_of(const table& t);
 /// The names of the table and its chains can stand in a script or a command as they are.
 bool has_plain_names(const table& t);

@@ -82,18 +82,24 @@ bool route_watch::take_links_changed() {
   return std::exchange(links_, false);
 }
 
-void route_watch::pass_over(const std::vector<route>& set,
-                            const std::vector<std::string>& deleted) {
+void route_watch::pass_over(const std::vector<route>& set, const std::vector<std::string>& deleted,
+                            bool whole) {
   if (!connection_)
     return doubt();
+  std::set<std::string_view> kept;
+  for (const auto& r : set)
+    kept.insert(r.destination);
+  auto is_meant = [&](const std::string& gone) {
+    return whole ? !gone.empty() && !kept.contains(gone) : std::ranges::count(deleted, gone) != 0;
+  };
   auto note = [&](nlmsghdr* message) {
     const auto type = message->nlmsg_type;
     if ((type == RTM_NEWROUTE || type == RTM_DELROUTE) && is_unlisted(message))
       return;
     if (type == RTM_NEWROUTE)
-      routes_ |= std::ranges::count(set, own_destination(message), &route::destination) == 0;
+      routes_ |= !kept.contains(own_destination(message));
     else if (type == RTM_DELROUTE)
-      routes_ |= std::ranges::count(deleted, own_destination(message)) == 0;
+      routes_ |= !is_meant(own_destination(message));
     else
       links_ = true;
     // An interface that goes down loses its routes without a word about them.

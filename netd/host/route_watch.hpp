@@ -25,7 +25,9 @@ public:
   /// Any interface or IPv4 address, since the last call.
   bool take_links_changed();
   /// The caller has just set and deleted these routes of its own: that is no change.
-  void pass_over(const std::vector<route>& set, const std::vector<std::string>& deleted);
+  /// `whole`: it may have deleted any of its own that is not in `set`.
+  void pass_over(const std::vector<route>& set, const std::vector<std::string>& deleted,
+                 bool whole = false);
   /// From now on everything counts as changed.
   void doubt() { routes_ = links_ = true; }
 

@@ -4,27 +4,30 @@
 
 namespace troupe::netd {
 
-std::vector<std::string> merged(std::vector<ipv4_range> all) {
+std::vector<std::string> merged(std::vector<ip_range> all) {
   std::ranges::sort(all);
-  std::vector<ipv4_range> kept;
+  std::vector<ip_range> kept;
   for (auto one : all) {
     if (!kept.empty() && kept.back().holds(one))
       continue;
-    while (!kept.empty() && one.bits > 0 && kept.back().bits == one.bits
-           && (kept.back().base ^ one.base) == 1U << (32 - one.bits)) {
-      one = {kept.back().base, one.bits - 1};
+    while (!kept.empty() && one.bits > 0 && kept.back().bits == one.bits) {
+      auto both = kept.back(); // it holds nothing if that is an upper half
+      --both.bits;
+      if (!both.holds(one))
+        break;
+      one = both;
       kept.pop_back();
     }
     kept.push_back(one);
   }
   std::vector<std::string> out(kept.size());
-  std::ranges::transform(kept, out.begin(), &ipv4_range::text);
+  std::ranges::transform(kept, out.begin(), &ip_range::text);
   return out;
 }
 
 std::string address_in(const std::string& range, std::uint32_t n) {
-  auto parsed = ipv4_range::parse(range);
-  return parsed ? ipv4_range{parsed->base + n}.text() : "";
+  auto parsed = ip_range::parse(range);
+  return parsed ? parsed->address(n) : "";
 }
 
 std::string joined(const std::vector<std::string>& all, const std::string& between) {

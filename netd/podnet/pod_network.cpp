@@ -1,6 +1,5 @@
 #include "netd/podnet/pod_network.hpp"
 
-#include "config/api/cluster_addresses.hpp"
 #include "netd/host/bridged.hpp"
 #include "netd/host/command.hpp"
 #include "netd/host/link.hpp"
@@ -14,11 +13,6 @@
 
 namespace troupe::netd {
 namespace {
-
-void keep_first(result<void>& first, result<void> next) {
-  if (first && !next)
-    first = std::move(next);
-}
 
 using host::content_of;
 
@@ -47,6 +41,22 @@ result<void> make_directory(const std::filesystem::path& path) {
   return {};
 }
 
+/// True: it was missing or down, or had no address of a family that the pod has.
+result<bool> restore_bridge(const std::string& bridge, const pod_port& as) {
+  bool restored = !host::is_up(bridge);
+  if (!host::link_exists(bridge))
+    CHECK_RETURN(host::create_bridge(bridge, "", as.mac));
+  if (restored)
+    CHECK_RETURN(host::set_up(bridge));
+  for (const auto& gateway : as.gateways) {
+    OR_RETURN(const auto there, host::addresses(bridge, family_of(gateway)));
+    if (there.empty())
+      CHECK_RETURN(host::add_address(bridge, gateway));
+    restored |= there.empty();
+  }
+  return restored;
+}
+
 constexpr std::uint32_t usual_mtu = 1500;
 
 } // namespace
@@ -69,8 +79,35 @@ void free_unused_addresses(const podnet_options& options) {
         port && host::link_exists(port->name))
       return;
   for (const auto& file : std::filesystem::directory_iterator(options.ipam_dir + "/troupe", none))
-    if (api::ipv4_range::parse(file.path().filename()))
+    if (ip_range::parse(file.path().filename()))
       std::filesystem::remove(file, none);
+}
+
+std::string routed_file(const podnet_options& options) { return options.ipam_dir + ".routed"; }
+
+std::optional<std::set<std::string>> read_routed(const podnet_options& options) {
+  std::ifstream in{routed_file(options)};
+  if (!in)
+    return std::nullopt;
+  std::set<std::string> out;
+  for (std::string name; in >> name;)
+    out.insert(name);
+  return out;
+}
+
+result<void> write_routed(const podnet_options& options, const std::set<std::string>& names) {
+  std::string lines;
+  for (const auto& name : names)
+    lines.append(name).append("\n");
+  CHECK_RETURN(make_directory(options.ipam_dir));
+  return write_atomically(routed_file(options), lines);
+}
+
+std::uint32_t link_mtu(const podnet_options& options, const node_network& self) {
+  if (const auto named = options.device.empty() ? 0 : host::mtu_of(options.device); named != 0)
+    return named;
+  auto link = host::interface_with(self.address);
+  return link ? link->mtu : usual_mtu;
 }
 
 host_gateway::host_gateway(podnet_options options) : options_(std::move(options)) {}
@@ -93,6 +130,20 @@ result<void> host_gateway::set(const std::string& setting, const std::string& va
   return {};
 }
 
+/// A machine that forwards IPv6 drops its routers' default routes, unless accept_ra is 2.
+result<void> host_gateway::keep_router_advertisements() {
+  std::error_code none;
+  for (const auto& one : std::filesystem::directory_iterator("/proc/sys/net/ipv6/conf", none)) {
+    const auto of = "net/ipv6/conf/" + one.path().filename().string();
+    if (host::read_sysctl(of + "/accept_ra").value_or("") != "1"
+        || host::read_sysctl(of + "/forwarding").value_or("") != "0")
+      continue;
+    if (auto done = set(of + "/accept_ra", "2"); !done && host::read_sysctl(of + "/accept_ra"))
+      return done;
+  }
+  return {};
+}
+
 result<void> host_gateway::set_kernel() {
   CHECK_RETURN(set("net/ipv4/ip_forward", "1"));
   // Loose: an answer may come by another interface than the kernel would take.
@@ -100,7 +151,16 @@ result<void> host_gateway::set_kernel() {
   // Packets between pods of one bridge pass the service rules too: the answer of a pod that was
   // reached by its cluster IP must be translated back. Where the kernel cannot, the proxy has such
   // packets come by this node's address (netd/proxy).
-  return host::load_bridge_filter() ? set(host::bridged_setting, "1") : result<void>{};
+  const bool filters = host::load_bridge_filter();
+  if (filters)
+    CHECK_RETURN(set(host::bridged_setting, "1"));
+  if (!has_ipv6(pod_ranges(options_)))
+    return {};
+  const std::string forwarding = "net/ipv6/conf/all/forwarding";
+  if (host::read_sysctl(forwarding).value_or("1") == "0")
+    CHECK_RETURN(keep_router_advertisements());
+  CHECK_RETURN(set(forwarding, "1"));
+  return filters ? set("net/bridge/bridge-nf-call-ip6tables", "1") : result<void>{};
 }
 
 result<void> host_gateway::set_routes(const std::vector<host::route>& wanted) {
@@ -137,20 +197,21 @@ result<void> host_gateway::change_routes(const podnet_plan& plan) {
   return first;
 }
 
-void host_gateway::find_mtu(const node_network& self) {
-  auto address = self.address;
-  if (!options_.device.empty())
-    if (auto own = host::addresses(options_.device); own && !own->empty())
-      address = own->front().substr(0, own->front().find('/'));
-  auto link = host::interface_with(address);
-  mtu_ = link ? link->mtu : usual_mtu;
+/// A bridge drops a frame that is too large for a port, and tells nobody. So a new pod gets the MTU
+/// of those that run, and the node's answer "too big" serves for the overlay.
+std::uint32_t host_gateway::pod_mtu(const podnet_plan& plan) const {
+  if (options_.pod_mtu != 0)
+    return options_.pod_mtu;
+  const bool ipv6 = has_ipv6(pod_ranges(options_));
+  return running_mtu_ != 0 ? carried_mtu(std::min(running_mtu_, link_mtu_), 0, ipv6)
+                           : carried_mtu(link_mtu_, plan.overhead, ipv6);
 }
 
 result<void> host_gateway::write_cni(const podnet_plan& plan) {
   const auto there = content_of(options_.cni_file);
   if (!plan.self || (plan.waits && there.empty()))
     return {};
-  auto text = cni_config(options_, plan.self->pod_cidr, mtu_, !plan.yields);
+  auto text = cni_config(options_, subnets_of(options_, *plan.self), pod_mtu(plan), !plan.yields);
   if (there == text) {
     cni_text_ = text;
     return {};
@@ -167,22 +228,19 @@ result<void> host_gateway::write_cni(const podnet_plan& plan) {
 result<void> host_gateway::mend_bridge() {
   const auto& bridge = options_.bridge;
   result<void> first;
-  bool looked = false;
+  running_mtu_ = 0;
   std::error_code none; // no folder: no pods
   for (const auto& file : std::filesystem::directory_iterator(options_.results, none)) {
     auto port = read_port(options_, content_of(file.path()));
-    if (!port || !host::link_exists(port->name))
+    const auto mtu = port ? host::mtu_of(port->name) : 0;
+    if (mtu == 0)
       continue;
-    if (!std::exchange(looked, true)) {
-      OR_RETURN(auto addresses, host::addresses(bridge));
-      if (addresses.empty() || !host::is_up(bridge)) {
-        if (!host::link_exists(bridge))
-          CHECK_RETURN(host::create_bridge(bridge, "", port->mac));
-        CHECK_RETURN(host::add_address(bridge, addresses.empty() ? port->gateway : addresses[0]));
-        CHECK_RETURN(host::set_up(bridge));
+    if (running_mtu_ == 0) {
+      OR_RETURN(const bool restored, restore_bridge(bridge, *port));
+      if (restored)
         repairs_.insert("the bridge " + bridge);
-      }
     }
+    running_mtu_ = running_mtu_ == 0 ? mtu : std::min(running_mtu_, mtu);
     auto attached = host::attach(port->name, bridge);
     if (attached && *attached)
       repairs_.insert("the bridge " + bridge);
@@ -193,7 +251,7 @@ result<void> host_gateway::mend_bridge() {
 }
 
 result<void> host_gateway::yield_bridge() {
-  OR_RETURN(auto addresses, host::addresses(options_.bridge));
+  OR_RETURN(auto addresses, host::addresses(options_.bridge, family_of(options_.cluster_cidr)));
   auto is_ours = std::filesystem::exists(options_.cni_file);
   return is_ours && !addresses.empty() ? host::delete_link(options_.bridge) : result<void>{};
 }
@@ -205,7 +263,7 @@ result<void> host_gateway::apply(const podnet_plan& plan, bool links_changed) {
     keep_first(first, mend_bridge());
   keep_first(first, plan.whole ? set_routes(plan.routes) : change_routes(plan));
   if (looks && plan.self)
-    find_mtu(*plan.self);
+    link_mtu_ = link_mtu(options_, *plan.self);
   keep_first(first, write_cni(plan));
   if (plan.yields)
     keep_first(first, yield_bridge());

@@ -31,6 +31,21 @@ void remove_torn_notes(const podnet_options& options);
 /// their sandboxes, and would never release them. At the same time as `remove_torn_notes`.
 void free_unused_addresses(const podnet_options& options);
 
+/// The names of the nodes whose pods this one reaches through the site's routers, although it
+/// could use VXLAN. Nothing: no version that knows VXLAN has run here.
+std::optional<std::set<std::string>> read_routed(const podnet_options& options);
+result<void> write_routed(const podnet_options& options, const std::set<std::string>& names);
+std::string routed_file(const podnet_options& options);
+
+/// Bytes, of the interface to the other nodes; 1500 if that is not found.
+std::uint32_t link_mtu(const podnet_options& options, const node_network& self);
+
+/// For steps that are all tried.
+inline void keep_first(result<void>& first, result<void> next) {
+  if (first && !next)
+    first = std::move(next);
+}
+
 /// In this process's network namespace: kernel settings, routes, then the CNI configuration, whose
 /// appearance tells the runtime that the network is ready.
 class host_gateway {
@@ -41,6 +56,8 @@ public:
   /// a failure the next must be whole. With any other, the bridge and the MTU are looked at only if
   /// `links_changed`. Does as much as it can; the failure is the first one met.
   result<void> apply(const podnet_plan& plan, bool links_changed = true);
+  /// A step of `apply`: restores the bridge of the pods that run.
+  result<void> mend_bridge();
   /// Also the bridge goes, which the CNI plugin leaves behind. Kernel settings get back the values
   /// that they had before the first `apply` of any process, unless another bridge may need them.
   result<void> close();
@@ -50,11 +67,11 @@ public:
 private:
   result<void> set(const std::string& setting, const std::string& value);
   result<void> set_kernel();
+  result<void> keep_router_advertisements();
   result<void> set_routes(const std::vector<host::route>& wanted);
   result<void> change_routes(const podnet_plan& plan);
-  void find_mtu(const node_network& self);
+  std::uint32_t pod_mtu(const podnet_plan& plan) const;
   result<void> write_cni(const podnet_plan& plan);
-  result<void> mend_bridge();
   result<void> yield_bridge();
   std::string settings_file() const;
 
@@ -62,7 +79,8 @@ private:
   // What was right after the last `apply`:
   std::set<std::string> settings_;
   std::map<std::string, std::string> routed_; // gateways by destination
-  std::uint32_t mtu_ = 0;                     // bytes
+  std::uint32_t link_mtu_ = 0;                // bytes
+  std::uint32_t running_mtu_ = 0;             // the least of the pods that run; 0: there is none
   std::string cni_text_;
   std::set<std::string> repairs_;
 };

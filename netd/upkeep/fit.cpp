@@ -2,6 +2,7 @@
 
 #include "config/base/effort.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace troupe::netd {
@@ -19,19 +20,64 @@ void file_name(auto& index, const std::string& under, const std::string& name, i
 
 } // namespace
 
+pod_path fitting::path_of(const std::string& name) const {
+  return path_to(o_, *layout_, name, nodes_.at(name), routed_.contains(name));
+}
+
+/// A released node that serves pods is reached through the routers, and stays so when it is
+/// upgraded. A pair that was told to use another mode starts afresh.
+void fitting::note_way(const std::string& name, const node_network& n) {
+  if (n.released && n.ready && !layout_->is_neighbour(n.address))
+    routed_.insert(name);
+  if (const auto& self = layout_->out.plan.self;
+      self && self->offers && n.offers && !n.released
+      && agree(*self->offers, *n.offers).by != pod_mode::vxlan)
+    routed_.erase(name);
+}
+
 void fitting::count(const std::string& name, int by) {
   effort::visited();
   const auto& n = nodes_.at(name);
-  if (!layout_ || !standing_ || name == o_.node || !n.lives)
+  if (!layout_ || name == o_.node)
     return;
-  const bool near = layout_->is_neighbour(n.address);
+  if (by > 0)
+    note_way(name, n);
+  const auto path = path_of(name);
+  auto file_if = [&](bool is, std::set<std::string>& names) {
+    if (is && by > 0)
+      names.insert(name);
+    else
+      names.erase(name);
+  };
+  for (const auto mode : carried_modes) {
+    file_if(n.offers && !n.released && n.offers->mode == mode, having_[mode]);
+    file_if(mode == pod_mode::bgp ? path.agreed.by == mode
+                                  : path.tunnels && path.agreed.overlay == mode,
+            reached_[mode]);
+  }
+  if (!standing_ || !n.lives)
+    return;
+  file_if(path.stranded, stranded_);
+  const bool far = path.far && n.address != machine_.address;
   auto is = n.ready ? probed_.of(n.address) : reach::unknown;
-  if (near || layout_->route_for_pods(n) != nullptr)
+  const pod_leg primary{n.pod_cidr, address_of(n, family_of(n.pod_cidr))};
+  if (!far || (!path.tunnels && layout_->route_for_pods(primary) != nullptr))
     is = reach::answers;
-  standing_->count(name, n, is, by);
-  far_ += near ? 0 : by;
-  if (!near && n.ready)
+  standing_->count(name, n, is, by, is == reach::silent ? fix_for(o_, path) : "");
+  far_ += far ? by : 0;
+  if (far) // also one that is not Ready: it may be waiting for this end to choose another way
     file_name(targets_, n.address, name, by);
+}
+
+/// Around a change of what is known of an address.
+template <class F> void fitting::recount(const std::string& address, F change) {
+  const auto there = targets_.find(address);
+  const auto names = layout_ && there != targets_.end() ? there->second : std::set<std::string>{};
+  for (const auto& name : names)
+    count(name, -1);
+  change(names);
+  for (const auto& name : names)
+    count(name, 1);
 }
 
 bool fitting::put(const std::string& name, const std::optional<node_network>& now) {
@@ -39,16 +85,20 @@ bool fitting::put(const std::string& name, const std::optional<node_network>& no
   const auto before = known == nodes_.end() ? std::nullopt : std::optional{known->second};
   if (before == now)
     return false;
-  const bool moved =
-    !before || !now || before->address != now->address || before->pod_cidr != now->pod_cidr;
-  if (name == o_.node || all_routes_)
+  const bool moved = !before || !now || addresses_of(*before) != addresses_of(*now)
+                     || before->pod_cidr != now->pod_cidr
+                     || before->second_pod_cidr != now->second_pod_cidr;
+  const bool offers_other =
+    !moved && (before->offers != now->offers || before->released != now->released);
+  if (name == o_.node)
     layout_.reset();
   auto follow = [&](const node_network& n, int by) {
     count(name, by);
+    if (moved || offers_other || before->lives != now->lives)
+      std::ranges::copy(subnets_of(o_, n), std::inserter(touched_, touched_.end()));
     if (!moved)
       return;
     file_name(by_subnet_, n.pod_cidr, name, by);
-    touched_.insert(n.pod_cidr);
     if (layout_ && !layout_->follow(n, by))
       layout_.reset();
   };
@@ -56,9 +106,13 @@ bool fitting::put(const std::string& name, const std::optional<node_network>& no
     follow(*before, -1);
     nodes_.erase(known);
   }
+  if (!now || (before && before->address != now->address))
+    routed_.erase(name);
+  if (!moved && (offers_other || (now->ready && !before->ready))) // earlier probes say nothing now
+    recount(now->address, [&](const auto&) { probed_.want(now->address, false); });
   if (now)
     follow(nodes_[name] = *now, 1);
-  return moved;
+  return moved || offers_other;
 }
 
 bool fitting::put(const node_changes& changes) {
@@ -91,9 +145,11 @@ void fitting::set_machine(machine_networks machine) {
 void fitting::lay_out() {
   if (layout_)
     return;
-  auto& here = layout_.emplace(o_, nodes_, machine_).out;
-  all_routes_ = std::exchange(here.plan.routes, {});
-  touched_.clear();
+  const auto& here = layout_.emplace(o_, nodes_, machine_).out;
+  whole_ = true;
+  having_.clear();
+  reached_.clear();
+  stranded_.clear();
   standing_.reset();
   targets_.clear();
   far_ = 0;
@@ -118,46 +174,121 @@ std::vector<node_network> fitting::to_probe() {
   return out;
 }
 
-void fitting::note_probe(const std::string& address, bool node_answers, bool gateway_answers) {
+std::string fitting::way_around(const node_network& n) {
   lay_out();
-  const auto there = targets_.find(address);
-  if (there == targets_.end())
+  const auto is = probed_.of(n.address);
+  const auto names = targets_.find(n.address);
+  const auto* way = layout_->way_to(address_of(n, family_of(n.pod_cidr)));
+  return (is == reach::doubted || is == reach::silent) && way != nullptr && names != targets_.end()
+             && path_of(*names->second.begin()).has_choice
+           ? way->device
+           : "";
+}
+
+void fitting::note_probe(const std::string& address, bool node_answers, bool gateway_answers,
+                         std::optional<bool> around) {
+  lay_out();
+  if (!targets_.contains(address))
     return;
-  const auto names = there->second; // counting changes the original
-  for (const auto& name : names)
-    count(name, -1);
-  probed_.note(address, node_answers, gateway_answers);
-  for (const auto& name : names)
-    count(name, 1);
+  recount(address, [&](const std::set<std::string>& names) {
+    const bool was_silent = probed_.of(address) == reach::silent;
+    probed_.note(address, node_answers, gateway_answers);
+    if (!around || probed_.of(address) != reach::silent)
+      return;
+    for (const auto& name : names) {
+      if (*around == routed_.contains(name) || !path_of(name).has_choice)
+        continue;
+      if (*around)
+        routed_.insert(name);
+      else
+        routed_.erase(name);
+      std::ranges::copy(subnets_of(o_, nodes_.at(name)), std::inserter(touched_, touched_.end()));
+      if (!was_silent)
+        probed_.doubt(address);
+    }
+  });
+}
+
+void fitting::inherit_routed(const std::set<std::string>& names) {
+  lay_out();
+  for (const auto& [name, n] : nodes_)
+    if (name != o_.node && names.contains(name) && !layout_->is_neighbour(n.address))
+      routed_.insert(name);
+  layout_.reset();
+}
+
+bool fitting::sends_by(pod_mode mode) {
+  lay_out();
+  return !reached_[mode].empty();
+}
+
+bool fitting::needs(pod_mode mode, const std::set<std::string>& learned) {
+  lay_out();
+  auto is_learned = [&](const auto& subnet) { return learned.contains(subnet); };
+  return !having_[mode].empty() || std::ranges::any_of(reached_[mode], [&](const auto& name) {
+    return mode == pod_mode::bgp
+           || !std::ranges::all_of(subnets_of(o_, nodes_.at(name)), is_learned);
+  });
 }
 
 fitted fitting::now() {
   lay_out();
   auto out = layout_->out;
+  out.plan.routes.clear();
   out.far = static_cast<std::size_t>(far_);
+  for (const auto mode : carried_modes)
+    if (out.plan.self && sends_by(mode))
+      out.plan.overhead =
+        std::max(out.plan.overhead, overhead_of(mode, addresses_of(*out.plan.self)));
   if (standing_)
     standing_->judge(out);
+  std::vector<std::string> named;
+  for (auto at = stranded_.begin(); at != stranded_.end() && named.size() <= most_named; ++at)
+    named.push_back(*at);
+  if (!named.empty())
+    out.findings.push_back(
+      {checkup::severity::degraded, "PodFamilyUnreachable",
+       "the pods of " + first_of(named)
+         + " are not reached in one IP family: one of the two nodes has no address of it, and they "
+           "share no overlay",
+       "give both nodes an address of each family (secondaryNodeIP), or use podNetwork vxlan"});
   return out;
 }
 
-std::optional<host::route> fitting::route_for(const std::string& subnet) const {
+/// Of nodes with one primary subnet the first has it.
+void fitting::plan_subnet(const std::string& subnet, podnet_plan& to) const {
   if (const auto names = by_subnet_.find(subnet); names != by_subnet_.end())
     for (const auto& name : names->second)
-      if (auto route = route_to_pods(o_, layout_->out.plan.self, name, nodes_.at(name)))
-        return layout_->is_neighbour(route->via) ? route : std::nullopt;
-  return std::nullopt;
+      if (route_to_pods(o_, layout_->out.plan.self, name, nodes_.at(name))) {
+        auto path = path_of(name);
+        std::ranges::move(path.routes, std::back_inserter(to.routes));
+        if (path.carried)
+          to.peers[subnet] = std::move(path.carried);
+        return;
+      }
 }
 
 podnet_plan fitting::take_plan() {
   auto out = now().plan;
-  out.whole = all_routes_.has_value();
-  if (out.whole)
-    out.routes = *std::exchange(all_routes_, std::nullopt);
-  for (const auto& subnet : std::exchange(touched_, {}))
-    if (auto route = route_for(subnet))
-      out.routes.push_back(std::move(*route));
-    else if (is_pod_subnet(o_, subnet))
-      out.gone.push_back(subnet);
+  auto touched = std::exchange(touched_, {});
+  out.whole = std::exchange(whole_, false);
+  if (out.whole) {
+    for (const auto& [subnet, names] : by_subnet_)
+      plan_subnet(subnet, out);
+    std::ranges::copy(layout_->out.plan.routes, std::back_inserter(out.routes));
+    return out;
+  }
+  for (const auto& subnet : touched) {
+    out.peers[subnet] = std::nullopt;
+    plan_subnet(subnet, out);
+    if (const auto names = by_subnet_.find(subnet); names != by_subnet_.end())
+      for (const auto& name : names->second) // one of them may have lost both of its subnets
+        if (const auto& second = nodes_.at(name).second_pod_cidr; is_pod_subnet(o_, second))
+          touched.insert(second);
+  }
+  for (const auto& r : out.routes)
+    touched.erase(r.destination);
+  out.gone.assign(touched.begin(), touched.end());
   return out;
 }
 

@@ -1,6 +1,7 @@
 // Fits the cluster's network to the networks that the machine has: those come first. Pure.
 #pragma once
 
+#include "netd/upkeep/path.hpp"
 #include "netd/upkeep/standing.hpp"
 
 namespace troupe::netd {
@@ -13,19 +14,35 @@ public:
   explicit fitting(podnet_options o, reaches probed = {})
       : o_(std::move(o)), probed_(std::move(probed)) {}
 
-  /// True: a node has come or gone, or has another address or subnet.
+  /// True: a node has come or gone, or has another address, subnet or offer.
   bool put(const node_changes& changes);
   /// The next plan is whole.
   void set_machine(machine_networks machine);
   const node_networks& nodes() const { return nodes_; }
 
-  /// The nodes on other segments whose turn it is.
+  /// The far nodes whose turn it is.
   std::vector<node_network> to_probe();
-  void note_probe(const std::string& address, bool node_answers, bool gateway_answers);
+  /// For one of those: the interface by which its gateway is to be probed too, past the overlay.
+  /// Empty: that is not needed.
+  std::string way_around(const node_network& n);
+  /// `around`: what that probe showed. If the gateway stays silent, it chooses the way.
+  void note_probe(const std::string& address, bool node_answers, bool gateway_answers,
+                  std::optional<bool> around = {});
+
+  /// The names of the nodes whose pods are reached through the site's routers where VXLAN might
+  /// serve too: they were before an upgrade, or VXLAN did not get through.
+  const std::set<std::string>& routed() const { return routed_; }
+  /// Adds those of these nodes that are on other segments.
+  void inherit_routed(const std::set<std::string>& names);
+
+  /// Some node's pods are reached by that mode.
+  bool sends_by(pod_mode mode);
+  /// Another node has that mode as its own, or its pods are reached by it and not `learned` by BGP.
+  bool needs(pod_mode mode, const std::set<std::string>& learned = {});
 
   /// Its plan has no routes.
   fitted now();
-  /// With the routes that may have changed since the last call.
+  /// With the routes and peers that may have changed since the last call.
   podnet_plan take_plan();
 
 private:
@@ -33,20 +50,27 @@ private:
   bool put(const std::string& name, const std::optional<node_network>& now);
   void count(const std::string& name, int by);
   void lay_out();
-  std::optional<host::route> route_for(const std::string& subnet) const;
+  template <class F> void recount(const std::string& address, F change);
+  pod_path path_of(const std::string& name) const;
+  void note_way(const std::string& name, const node_network& n);
+  void plan_subnet(const std::string& subnet, podnet_plan& to) const;
 
   podnet_options o_;
   machine_networks machine_;
   node_networks nodes_;
   names_by by_subnet_;
   reaches probed_;
+  std::set<std::string> routed_;
 
   std::optional<layout> layout_;     // nothing: it must be made again, and so must the rest
   std::optional<standing> standing_; // nothing: this node has no subnet or no uplink
-  names_by targets_;                 // of probes, by address: Ready nodes on other segments
+  names_by targets_;                 // of probes, by address: living far nodes
   int far_ = 0;
-  std::optional<std::vector<host::route>> all_routes_; // until they are taken
-  std::set<std::string> touched_;                      // subnets, since then
+  std::map<pod_mode, std::set<std::string>> having_;  // the other nodes, by their own mode
+  std::map<pod_mode, std::set<std::string>> reached_; // and by what leads to their pods
+  std::set<std::string> stranded_;                    // see pod_path
+  bool whole_ = true;                                 // the next plan is
+  std::set<std::string> touched_;                     // subnets, since the last one
 };
 
 /// All at once, with the whole plan.

@@ -16,11 +16,12 @@ using nlohmann::json;
 
 struct mapped_pod {
   std::string sandbox;
-  std::string address;
+  std::string address; // as it stands before a port
   std::string config; // for the plugin
 };
 
-std::optional<mapped_pod> read_mapped(const podnet_options& o, const std::string& text) {
+std::optional<mapped_pod> read_mapped(const podnet_options& o, const std::string& text,
+                                      ip_family family) {
   if (text.find("\"portMappings\"") == std::string::npos)
     return std::nullopt;
   auto port = read_port(o, text);
@@ -29,17 +30,24 @@ std::optional<mapped_pod> read_mapped(const podnet_options& o, const std::string
   try {
     auto file = json::parse(text);
     const auto& mappings = file.at("capabilityArgs").at("portMappings");
-    if (std::none_of(mappings.begin(), mappings.end(), [](const json& one) {
-          return one.value("HostIP", "").find(':') == std::string::npos; // IPv4
+    if (std::none_of(mappings.begin(), mappings.end(), [&](const json& one) {
+          const auto at = one.value("HostIP", "");
+          return at.empty() || family_of(at) == family;
         }))
       return std::nullopt;
-    auto address = file.at("result").at("ips").at(0).at("address").get<std::string>();
+    std::string address;
+    for (const auto& ip : file.at("result").at("ips"))
+      if (auto one = ip.at("address").get<std::string>(); family_of(one) == family)
+        address = one.substr(0, one.find('/'));
+    if (address.empty())
+      return std::nullopt;
     json config{{"cniVersion", "0.4.0"},
                 {"name", "troupe"},
                 {"type", "portmap"},
                 {"runtimeConfig", {{"portMappings", mappings}}},
                 {"prevResult", file.at("result")}};
-    return mapped_pod{file.at("containerId"), address.substr(0, address.find('/')), config.dump()};
+    return mapped_pod{file.at("containerId"),
+                      family == ip_family::v4 ? address : '[' + address + ']', config.dump()};
   } catch (const json::exception&) {
     return std::nullopt;
   }
@@ -120,21 +128,35 @@ std::string host_port_removal(const std::string& saved, const std::set<std::stri
   return out.empty() ? out : "*nat\n" + out + "COMMIT\n";
 }
 
+std::string iptables_of(ip_family family) {
+  return family == ip_family::v4 ? "iptables" : "ip6tables";
+}
+
 result<bool> host_ports::restore() {
+  const auto missed = std::exchange(missed_, {});
+  bool wrote = false;
+  for (const auto& range : pod_ranges(options_)) {
+    OR_RETURN(const bool some, restore(family_of(range), missed));
+    wrote |= some;
+  }
+  return wrote;
+}
+
+result<bool> host_ports::restore(ip_family family, const std::set<std::string>& missed) {
   std::vector<mapped_pod> wanted;
   std::error_code none; // no folder: no pods
   for (const auto& file : std::filesystem::directory_iterator(options_.results, none))
-    if (auto pod = read_mapped(options_, host::content_of(file.path())))
+    if (auto pod = read_mapped(options_, host::content_of(file.path()), family))
       wanted.push_back(std::move(*pod));
-  const auto missed = std::exchange(missed_, {});
   if (wanted.empty() && missed.empty())
     return false;
-  OR_RETURN(const auto saved, host::output_of({"iptables-save", "-t", "nat"}));
+  OR_RETURN(const auto saved, host::output_of({iptables_of(family) + "-save", "-t", "nat"}));
   auto staying = addressed_sandboxes(options_);
   for (const auto& pod : wanted)
     staying.insert(pod.sandbox);
   if (auto stale = host_port_removal(saved, staying, false); !stale.empty())
-    CHECK_RETURN(host::output_of({"iptables-restore", "--noflush", "--wait=5"}, stale));
+    CHECK_RETURN(
+      host::output_of({iptables_of(family) + "-restore", "--noflush", "--wait=5"}, stale));
   const auto framed = has_frame(saved);
   bool wrote = false;
   for (const auto& pod : wanted) {

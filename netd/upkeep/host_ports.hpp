@@ -18,9 +18,14 @@ public:
   bool unsettled() const { return !missed_.empty(); }
 
 private:
+  result<bool> restore(ip_family family, const std::set<std::string>& missed);
+
   podnet_options options_;
   std::set<std::string> missed_; // sandboxes without rules at the last look
 };
+
+/// "iptables" or "ip6tables".
+std::string iptables_of(ip_family family);
 
 /// For `iptables-restore --noflush`, from `iptables-save -t nat`: removes the rules of Troupe's
 /// sandboxes that are not in `staying`, and with `frame` the plugin's own chains if nobody else

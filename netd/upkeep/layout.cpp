@@ -25,34 +25,55 @@ std::string described(const std::vector<network>& some) {
 
 bool is_direct(const host::listed_route& r) { return !r.local && r.via.empty(); }
 
-std::vector<network> meeting(const std::vector<network>& all, const ipv4_range& range) {
+std::vector<network> meeting(const std::vector<network>& all, const ip_range& range) {
   std::vector<network> met;
   std::ranges::copy_if(all, std::back_inserter(met),
-                       [&](const network& n) { return overlap(n.range, range); });
+                       [&](const network& n) { return n.range.overlaps(range); });
   return met;
+}
+
+std::vector<ip_range> parsed_ranges(const std::vector<std::string>& some) {
+  std::vector<ip_range> out;
+  for (const auto& one : some)
+    if (const auto range = ip_range::parse(one))
+      out.push_back(*range);
+  return out;
+}
+
+bool lies_within(const std::vector<ip_range>& some, const ip_range& one) {
+  return std::ranges::any_of(some, [&](const ip_range& range) { return range.holds(one); });
 }
 
 } // namespace
 
+std::vector<pod_leg> legs_of(const podnet_options& o, const node_network& n) {
+  std::vector<pod_leg> out;
+  for (const auto& subnet : subnets_of(o, n))
+    out.push_back({subnet, address_of(n, family_of(subnet))});
+  return out;
+}
+
 layout::layout(const podnet_options& o, const node_networks& nodes, const machine_networks& machine)
     : o_(o)
     , address_(machine.address)
-    , pods_(ipv4_range::parse(o.cluster_cidr))
-    , services_(ipv4_range::parse(o.service_cidr)) {
-  out.plan = plan_pod_network(o, nodes);
+    , pods_(parsed_ranges(pod_ranges(o)))
+    , services_(parsed_ranges({o.service_cidr, o.second_service_cidr})) {
+  if (const auto self = nodes.find(o.node);
+      self != nodes.end() && is_pod_subnet(o, self->second.pod_cidr))
+    out.plan.self = self->second;
   for (const auto& r : machine.routes)
-    if (auto to = ipv4_range::parse(r.destination);
-        to && r.device != o.bridge && (!r.own || to->bits < widest_network))
+    if (auto to = ip_range::parse(r.destination); to && r.device != o.bridge
+                                                  && !host::is_pod_device(r.device)
+                                                  && (!r.own || to->bits < widest_network))
       routes_.emplace_back(*to, r);
   std::ranges::stable_sort(routes_, std::greater{}, [](const auto& r) { return r.first.bits; });
   find_uplink();
   const auto networks = list_networks(nodes, machine);
-  if (pods_) {
-    among_pods_ = meeting(networks, *pods_);
-    fit_pods();
-  }
-  if (services_)
-    fit_services(meeting(networks, *services_));
+  for (const auto& range : pods_)
+    std::ranges::move(meeting(networks, range), std::back_inserter(among_pods_));
+  fit_pods(nodes);
+  for (const auto& range : services_)
+    fit_services(range, meeting(networks, range));
 }
 
 /// The narrowest route there that is so; null: none.
@@ -65,54 +86,70 @@ const host::listed_route* layout::narrowest(const std::string& address, F is) co
 }
 
 void layout::find_uplink() {
-  const auto* own = narrowest(address_, [](const auto& r) { return r.local; });
-  if (own == nullptr)
+  auto device_with = [&](const std::string& address) {
+    const auto* own = narrowest(address, [](const auto& r) { return r.local; });
+    return own == nullptr ? std::string{} : own->device;
+  };
+  if (const auto& self = out.plan.self; self && !self->second_address.empty())
+    links_[family_of(self->second_address)] = device_with(self->second_address);
+  links_[family_of(address_)] = out.uplink = device_with(address_);
+  if (out.uplink.empty())
     return;
-  out.uplink = own->device;
   const auto* link = narrowest(address_, is_direct);
   out.segment = link != nullptr && link->device == out.uplink ? link->destination : address_;
 }
 
 /// A peer on another of the machine's links has no way back to the node's address.
 bool layout::is_neighbour(const std::string& address) const {
-  const auto& link = o_.device.empty() ? out.uplink : o_.device;
+  const auto own = links_.find(family_of(address));
+  if (address.empty() || own == links_.end())
+    return false;
+  const auto& link = o_.device.empty() ? own->second : o_.device;
   auto on_link = [&](const auto& r) { return is_direct(r) && (link.empty() || r.device == link); };
   return address == address_ || narrowest(address, on_link) != nullptr;
 }
 
+const host::listed_route* layout::way_to(const std::string& address) const {
+  return address.empty() ? nullptr : narrowest(address, [](const auto& r) { return !r.local; });
+}
+
 /// An operator may have taught the routers, and sent the pods there the way of their node.
-const host::listed_route* layout::route_for_pods(const node_network& n) const {
-  auto is_far = [](const auto& r) { return !r.local; };
-  const auto* to_node = narrowest(n.address, is_far);
-  const auto* to_pods = narrowest(n.pod_cidr, is_far);
+const host::listed_route* layout::route_for_pods(const pod_leg& leg) const {
+  const auto* to_node = way_to(leg.address);
+  const auto* to_pods = way_to(leg.subnet);
   const bool same_way = to_node != nullptr && to_pods != nullptr && !to_pods->via.empty()
                         && to_pods->via == to_node->via;
-  return same_way && (to_pods->destination == n.pod_cidr || to_pods->destination == o_.cluster_cidr)
+  return same_way
+             && (to_pods->destination == leg.subnet
+                 || std::ranges::count(pods_, range_of(to_pods->destination)) != 0)
            ? to_pods
            : nullptr;
 }
 
 bool layout::takes(const std::string& subnet) const {
   return std::ranges::any_of(among_pods_, [&, range = range_of(subnet)](const network& n) {
-    return pods_->holds(n.range) && overlap(n.range, range);
+    return lies_within(pods_, n.range) && n.range.overlaps(range);
   });
 }
 
 std::vector<network> layout::list_networks(const node_networks& nodes,
                                            const machine_networks& machine) {
   std::set<std::string> neighbours; // their addresses, with this node's
-  for (const auto& [name, n] : nodes)
-    if (is_neighbour(n.address))
-      neighbours.insert(n.address);
-    else if (const auto* route = route_for_pods(n))
-      ++for_pods_[route];
+  for (const auto& [name, n] : nodes) {
+    for (const auto& address : addresses_of(n))
+      if (is_neighbour(address))
+        neighbours.insert(address);
+    for (const auto& leg : legs_of(o_, n))
+      if (const auto* route = neighbours.contains(leg.address) ? nullptr : route_for_pods(leg))
+        ++for_pods_[route];
+  }
   std::vector<network> all;
   auto add_machine = [&](const std::string& what, const std::string& address, bool names = false) {
-    if (auto one = ipv4_range::parse(address))
+    if (auto one = ip_range::parse(address))
       all.push_back({*one, what + address, names});
   };
   for (const auto& [range, r] : routes_) {
-    const bool within = pods_ && pods_->holds(range);
+    const bool within = lies_within(pods_, range);
     if (within)
       pod_routers_.insert(r.via);
     const bool to_pods = for_pods_.contains(&r) || (within && neighbours.contains(r.via));
@@ -129,59 +166,74 @@ std::vector<network> layout::list_networks(const node_networks& nodes,
   return all;
 }
 
-bool layout::follow(const node_network& n, int by) {
-  if (takes(n.pod_cidr))
+bool layout::follow(const pod_leg& leg, int by) {
+  if (takes(leg.subnet))
     return false;
-  if (is_neighbour(n.address)) {
-    const auto at = range_of(n.address);
-    return !pod_routers_.contains(n.address) && !(pods_ && pods_->holds(at))
-           && !(services_ && services_->holds(at));
-  }
-  const auto* route = route_for_pods(n); // others must need it too
-  return route == nullptr || (for_pods_[route] += by) > (by > 0 ? 1 : 0);
+  const auto* route = is_neighbour(leg.address) ? nullptr : route_for_pods(leg);
+  return route == nullptr || (for_pods_[route] += by) > (by > 0 ? 1 : 0); // others need it too
 }
 
-void layout::fit_services(const std::vector<network>& met) {
-  std::vector<ipv4_range> spared;
-  std::vector<ipv4_range> ceded;
+bool layout::follow(const node_network& n, int by) {
+  auto matters = [&](const std::string& address) {
+    const auto at = range_of(address);
+    return is_neighbour(address)
+           && (pod_routers_.contains(address) || lies_within(pods_, at)
+               || lies_within(services_, at));
+  };
+  return std::ranges::none_of(addresses_of(n), matters)
+         && std::ranges::all_of(legs_of(o_, n),
+                                [&](const pod_leg& leg) { return follow(leg, by); });
+}
+
+void layout::fit_services(const ip_range& services, const std::vector<network>& met) {
+  std::vector<ip_range> spared;
+  std::vector<ip_range> ceded;
   for (const auto& n : met) {
-    auto within = services_->holds(n.range);
-    spared.push_back(within ? n.range : *services_);
-    if (within && n.range != *services_ && !n.is_name_server) // which may be a Service
+    auto within = services.holds(n.range);
+    spared.push_back(within ? n.range : services);
+    if (within && n.range != services && !n.is_name_server) // which may be a Service
       ceded.push_back(n.range);
   }
-  out.spared = merged(spared);
-  out.ceded = merged(ceded);
-  // The kernel wants a route before the rules see a packet.
-  if (!out.uplink.empty() && std::ranges::none_of(routes_, [&](const auto& r) {
-        return r.second.main && r.first.holds(*services_);
+  std::ranges::move(merged(spared), std::back_inserter(out.spared));
+  std::ranges::move(merged(ceded), std::back_inserter(out.ceded));
+  // The kernel wants a route before the rules see a packet, and an address to send from.
+  const auto link = links_.find(services.family);
+  const auto device = link != links_.end()                ? link->second
+                      : out.plan.self && !out.plan.yields ? o_.bridge
+                                                          : "";
+  if (!device.empty() && std::ranges::none_of(routes_, [&](const auto& r) {
+        return r.second.main && r.first.holds(services);
       }))
-    out.plan.routes.push_back({o_.service_cidr, {}, out.uplink});
+    out.plan.routes.push_back({services.cidr(), {}, device});
   if (!met.empty())
     out.findings.push_back(
       {severity::degraded, "ServiceRangeCollision",
-       "the Service range " + o_.service_cidr + " overlaps " + described(met)
+       "the Service range " + services.cidr() + " overlaps " + described(met)
          + ": where a Service has a machine's address, only one of them is reached",
        "move that network, or found the cluster again with another serviceClusterIPRange"});
 }
 
-void layout::fit_pods() {
-  std::vector<std::string> lost;
-  std::erase_if(out.plan.routes, [&](const host::route& r) {
-    if (takes(r.destination))
-      lost.push_back(r.destination);
-    return takes(r.destination) || !is_neighbour(r.via);
-  });
-  out.plan.yields = out.plan.self && takes(out.plan.self->pod_cidr);
-  out.plan.waits = out.plan.yields;
+void layout::fit_pods(const node_networks& nodes) {
   if (among_pods_.empty())
     return;
-  auto so = out.plan.yields ? ": this node's pods, in " + out.plan.self->pod_cidr + ", are cut off"
+  std::vector<std::string> lost;
+  std::string own;
+  for (const auto& [name, n] : nodes)
+    for (const auto& subnet : subnets_of(o_, n)) {
+      if (!takes(subnet))
+        continue;
+      if (name == o_.node)
+        own = subnet;
+      else if (lost.size() <= most_named && std::ranges::count(lost, subnet) == 0)
+        lost.push_back(subnet);
+    }
+  out.plan.waits = out.plan.yields = !own.empty();
+  auto so = out.plan.yields ? ": this node's pods, in " + own + ", are cut off"
             : lost.empty()  ? std::string{": an address in both is a pod's or a machine's"}
                             : ": this node does not reach the pods in " + first_of(lost);
   out.findings.push_back(
     {out.plan.yields ? severity::unfit : severity::degraded, "PodRangeCollision",
-     "the pod range " + o_.cluster_cidr + " overlaps " + described(among_pods_) + so,
+     "the pod range " + joined(pod_ranges(o_), " or ") + " overlaps " + described(among_pods_) + so,
      "remove or move that network, or found the cluster again with another clusterCIDR"});
 }
 

@@ -9,7 +9,7 @@
 
 namespace troupe::netd {
 
-/// What is no IPv4 address among the addresses is passed over.
+/// What is no address among the addresses is passed over.
 struct machine_networks {
   std::string address{}; // the node's
   std::vector<host::listed_route> routes{};
@@ -18,19 +18,26 @@ struct machine_networks {
 };
 
 struct fitted {
-  podnet_plan plan;                // without what would take an address from the machine
+  podnet_plan plan;                // a layout's has only the routes for the Service ranges
   std::vector<std::string> spared; // see proxy_options
   std::vector<std::string> ceded;
   std::string uplink;  // the interface with the node's address; empty: none has it
   std::string segment; // its network there
-  std::size_t far = 0; // living nodes on other segments
+  std::size_t far = 0; // living nodes whose pods no plain route on one link leads to
   checkup::findings findings;
 };
+
+/// One pod subnet of a node, and the node's address of that family; empty: it has none.
+struct pod_leg {
+  std::string subnet;
+  std::string address;
+};
+std::vector<pod_leg> legs_of(const podnet_options& o, const node_network& n);
 
 class layout {
 public:
   struct network {
-    ipv4_range range;
+    ip_range range;
     std::string text; // for people
     bool is_name_server = false;
   };
@@ -47,7 +54,9 @@ public:
   /// A node at that address is on this one's link.
   bool is_neighbour(const std::string& address) const;
   /// The machine's route to the pods of a node that is no neighbour; null: it has none.
-  const host::listed_route* route_for_pods(const node_network& n) const;
+  const host::listed_route* route_for_pods(const pod_leg& leg) const;
+  /// The machine's route to another machine; null: it has none.
+  const host::listed_route* way_to(const std::string& address) const;
   /// A network of the machine overlaps that pod subnet.
   bool takes(const std::string& subnet) const;
 
@@ -57,14 +66,16 @@ private:
   template <class F> const host::listed_route* narrowest(const std::string& address, F is) const;
   void find_uplink();
   std::vector<network> list_networks(const node_networks& nodes, const machine_networks& machine);
-  void fit_pods();
-  void fit_services(const std::vector<network>& met);
+  bool follow(const pod_leg& leg, int by);
+  void fit_pods(const node_networks& nodes);
+  void fit_services(const ip_range& services, const std::vector<network>& met);
 
   const podnet_options& o_;
   std::string address_;
-  std::optional<ipv4_range> pods_;
-  std::optional<ipv4_range> services_;
-  std::vector<std::pair<ipv4_range, host::listed_route>> routes_; // the narrowest first
+  std::map<ip_family, std::string> links_; // of this node's addresses; empty: any
+  std::vector<ip_range> pods_;
+  std::vector<ip_range> services_;
+  std::vector<std::pair<ip_range, host::listed_route>> routes_; // the narrowest first
   std::map<const host::listed_route*, int> for_pods_; // of how many nodes: see route_for_pods
   std::set<std::string> pod_routers_;                 // gateways of routes within the pod range
   std::vector<network> among_pods_;                   // networks that overlap the pod range

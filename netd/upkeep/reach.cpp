@@ -44,4 +44,12 @@ void reaches::note(const std::string& node, bool node_answers, bool gateway_answ
   queue_.insert(place_of(node, it));
 }
 
+void reaches::doubt(const std::string& node) {
+  auto& it = nodes_[node];
+  queue_.erase(place_of(node, it));
+  it.is = reach::doubted;
+  it.misses = 0;
+  queue_.insert(place_of(node, it));
+}
+
 } // namespace troupe::netd

@@ -1,4 +1,4 @@
-// What probes have shown of the pods of nodes on other segments, which only routers can lead to.
+// What probes have shown of the pods that are reached by an overlay, or through routers.
 // A probe goes from this node's pod gateway to the other's, as packets between pods do. Pure.
 #pragma once
 
@@ -31,6 +31,8 @@ public:
   /// Which to probe now: doubted ones, then those that have waited longest.
   std::vector<std::string> next() const;
   void note(const std::string& node, bool node_answers, bool gateway_answers);
+  /// Its packets take another way now, which gets three probes of its own.
+  void doubt(const std::string& node);
 
 private:
   struct entry {

@@ -3,9 +3,9 @@
 #include "netd/firewall/firewall.hpp"
 #include "netd/host/command.hpp"
 #include "netd/host/link.hpp"
-#include "netd/model/ranges.hpp"
 #include "netd/podnet/pod_network.hpp"
-#include "netd/proxy/nftables/table.hpp"
+#include "netd/proxy/modes.hpp"
+#include "netd/upkeep/carriers.hpp"
 #include "netd/upkeep/host_ports.hpp"
 
 #include <algorithm>
@@ -32,24 +32,22 @@ result<void> remove_nat_if_bare(const std::string& family) {
 }
 
 result<void> remove_host_ports() {
-  auto saved = host::output_of({"iptables-save", "-t", "nat"});
-  if (auto script = host_port_removal(saved ? *saved : "", {}, true); !script.empty())
-    CHECK_RETURN(host::output_of({"iptables-restore", "--noflush", "--wait=5"}, script));
+  for (const auto family : {ip_family::v4, ip_family::v6}) {
+    auto saved = host::output_of({iptables_of(family) + "-save", "-t", "nat"});
+    if (auto script = host_port_removal(saved ? *saved : "", {}, true); !script.empty())
+      CHECK_RETURN(
+        host::output_of({iptables_of(family) + "-restore", "--noflush", "--wait=5"}, script));
+  }
   CHECK_RETURN(remove_nat_if_bare("ip"));
   return remove_nat_if_bare("ip6");
 }
 
-result<void> remove_table() {
-  OR_RETURN(auto table, nft_table::open({}));
-  return table->exists() ? table->remove() : result<void>{};
-}
-
 /// Also those of ranges that the settings no longer name.
 result<void> remove_routes_and_bridge(const podnet_options& o) {
-  OR_RETURN(auto routes, host::listed_routes());
-  const auto pods = ipv4_range::parse(o.cluster_cidr);
+  OR_RETURN(auto routes, host::listed_routes(true));
+  const auto pods = ip_range::parse(o.cluster_cidr);
   for (const auto& r : routes) {
-    auto to = ipv4_range::parse(r.destination);
+    auto to = ip_range::parse(r.destination);
     if (r.own && to && to->bits != 0)
       CHECK_RETURN(host::delete_route(r.destination));
     if (r.device == o.bridge && to && pods && pods->holds(*to))
@@ -61,7 +59,7 @@ result<void> remove_routes_and_bridge(const podnet_options& o) {
 result<void> remove_notes(const podnet_options& o) {
   namespace fs = std::filesystem;
   std::error_code error;
-  std::vector<fs::path> notes{o.ipam_dir};
+  std::vector<fs::path> notes{o.ipam_dir, routed_file(o)};
   for (const auto& file : fs::directory_iterator(o.results, error))
     if (auto name = file.path().filename().string(); name.starts_with("troupe-")) {
       auto sandbox = name.substr(7, name.rfind('-') - 7); // NETWORK-SANDBOX-INTERFACE
@@ -81,9 +79,10 @@ result<void> remove_notes(const podnet_options& o) {
 } // namespace
 
 result<void> remove_network(const podnet_options& options) {
-  const result<void> steps[] = {remove_table(),
+  const result<void> steps[] = {remove_all_proxies(options.data_dir),
                                 firewall::remove_rules(),
                                 remove_host_ports(),
+                                remove_carriers(options),
                                 remove_routes_and_bridge(options),
                                 host_gateway{options}.close(),
                                 remove_notes(options)};

@@ -21,11 +21,18 @@ bool standing::group::outranks(const group& other) const {
 standing::standing(const std::string& name, std::string address, const fitted& here)
     : own_{here.plan.self->created, name}
     , address_(std::move(address))
-    , prefix_('/' + std::to_string(range_of(here.segment).bits)) {
+    , segment_(range_of(here.segment)) {
   ours_.count(address_, own_, 1);
 }
 
-void standing::count(const std::string& name, const node_network& n, reach is, int by) {
+/// Nodes of this segment that need an overlay may all be cut off from each other: each is a group.
+ip_range standing::segment_of(const std::string& address) const {
+  const auto one = range_of(address);
+  return segment_.holds(one) ? one : range_of(address + '/' + std::to_string(segment_.bits));
+}
+
+void standing::count(const std::string& name, const node_network& n, reach is, int by,
+                     std::string fix) {
   const seniority its{n.created, name};
   if (by < 0) {
     older_here_.erase(name);
@@ -33,17 +40,19 @@ void standing::count(const std::string& name, const node_network& n, reach is, i
   } else if (n.address == address_ && its < own_) {
     older_here_.insert(name);
   } else if (is == reach::silent) {
-    silent_.emplace(name, n.address);
+    silent_[name] = {n.address, std::move(fix)};
   }
-  if (is == reach::answers)
-    ours_.count(n.address, its, by);
-  if (is == reach::answers || is == reach::unknown || !n.shows_gateway)
-    return;
-  auto count_in = [&, segment = range_of(n.address + prefix_).base](groups& all) {
+  auto count_in = [&, segment = segment_of(n.address)](groups& all) {
     all[segment].count(n.address, its, by);
     if (all[segment].members.empty())
       all.erase(segment);
   };
+  if (is == reach::answers) {
+    ours_.count(n.address, its, by);
+    ours_far_ += segment_.holds(range_of(n.address)) ? 0 : by;
+  }
+  if (is == reach::answers || is == reach::unknown || !n.shows_gateway)
+    return;
   count_in(suspected_);
   if (is == reach::silent)
     count_in(cut_off_);
@@ -59,21 +68,21 @@ void standing::judge(fitted& out) const {
        "set nodeIP to an address that only this machine has, and restart the node"});
     return;
   }
-  auto outranked_by = [&](const groups& some) {
-    return std::ranges::any_of(some, [&](const auto& g) { return g.second.outranks(ours_); });
-  };
-  out.plan.waits = out.plan.waits || outranked_by(suspected_);
+  auto outranks = [&](const auto& g) { return g.second.outranks(ours_); };
+  const bool lost = std::ranges::any_of(cut_off_, outranks);
+  const bool far_answers = ours_far_ != 0;
+  out.plan.waits =
+    out.plan.waits || lost || (!far_answers && std::ranges::any_of(suspected_, outranks));
   if (silent_.empty())
     return;
   std::vector<std::string> named;
   for (auto at = silent_.begin(); at != silent_.end() && named.size() <= most_named; ++at)
-    named.push_back(at->first + " (" + at->second + ')');
-  const bool lost = outranked_by(cut_off_);
+    named.push_back(at->first + " (" + at->second.first + ')');
   out.findings.push_back(
     {lost ? severity::unfit : severity::degraded, lost ? "PodsUnreachable" : "NodesUnreachable",
-     "the pod subnets of " + first_of(named) + " do not answer this node's; they are outside "
-       + out.segment + " on " + out.uplink,
-     "give the routers a route to each Node's podCIDR, or put all nodes on one network"});
+     "the pod subnets of " + first_of(named) + " do not answer this node's; it is in " + out.segment
+       + " on " + out.uplink,
+     silent_.begin()->second.second});
 }
 
 } // namespace troupe::netd

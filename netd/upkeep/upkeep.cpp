@@ -3,13 +3,11 @@
 #include "config/base/printable.hpp"
 #include "netd/firewall/firewall.hpp"
 #include "netd/host/link.hpp"
-#include "netd/host/probe.hpp"
 #include "netd/host/sysctl.hpp"
-#include "netd/model/ranges.hpp"
+#include "netd/upkeep/probing.hpp"
 
 #include <algorithm>
-#include <array>
-#include <cstdio>
+#include <filesystem>
 
 namespace troupe::netd {
 
@@ -21,7 +19,7 @@ upkeep::parts without_unused_ranges(upkeep::parts of) {
   if (!of.pods)
     of.options.cluster_cidr.clear();
   if (!of.rules)
-    of.options.service_cidr.clear();
+    of.options.service_cidr = of.options.second_service_cidr = "";
   return of;
 }
 
@@ -65,9 +63,11 @@ public:
     std::lock_guard guard{u_->lock_};
     u_->has_nodes_ = false;
     u_->watch_.doubt();
+    auto done = u_->of_.carriers ? u_->of_.carriers->remove() : result<void>{};
     if (std::exchange(u_->made_bridge_, false))
-      CHECK_RETURN(host::delete_link(u_->of_.options.bridge));
-    return u_->of_.pods->close();
+      keep_first(done, host::delete_link(u_->of_.options.bridge));
+    keep_first(done, u_->of_.pods->close());
+    return done;
   }
 
 private:
@@ -75,7 +75,12 @@ private:
 };
 
 upkeep::upkeep(parts of)
-    : of_(without_unused_ranges(std::move(of))), fitting_(of_.options), host_ports_(of_.options) {}
+    : of_(without_unused_ranges(std::move(of)))
+    , fitting_(of_.options)
+    , watch_(of_.options.ipv6_node
+             || has_ipv6({of_.options.cluster_cidr, of_.options.second_cluster_cidr,
+                          of_.options.service_cidr, of_.options.second_service_cidr}))
+    , host_ports_(of_.options) {}
 
 std::shared_ptr<proxy> upkeep::as_proxy() {
   return of_.rules ? std::make_shared<rules_driver>(shared_from_this()) : nullptr;
@@ -103,52 +108,114 @@ result<void> upkeep::survey() {
   return {};
 }
 
+/// Once, when the Nodes are known: goes on where the last process stopped.
+void upkeep::take_over() {
+  const auto& o = of_.options;
+  const auto self = fitting_.now().plan.self;
+  const bool had_pods = std::filesystem::exists(o.cni_file) || (self && self->released);
+  saved_routed_ = read_routed(o);
+  auto routed = saved_routed_.value_or(std::set<std::string>{});
+  if (!saved_routed_ && had_pods) // an upgrade
+    for (const auto& [name, n] : fitting_.nodes())
+      routed.insert(name);
+  fitting_.inherit_routed(routed);
+  const auto published = self ? self->offers : std::nullopt;
+  for (const auto mode : carried_modes)
+    if (published ? published->port_of(mode) != 0 : fitting_.needs(mode))
+      of_.carriers->accept(mode);
+}
+
+void upkeep::announce() {
+  const auto self = fitting_.nodes().find(of_.options.node);
+  const bool is_first = self == fitting_.nodes().end() || !self->second.offers;
+  if (took_over_ && (is_first || ports_open_))
+    announced_->set(text(of_.carriers->offered()));
+}
+
+result<void> upkeep::save_routed() {
+  if (!took_over_ || saved_routed_ == fitting_.routed())
+    return {};
+  CHECK_RETURN(write_routed(of_.options, fitting_.routed()));
+  saved_routed_ = fitting_.routed();
+  situation_changed_ = true;
+  return {};
+}
+
 result<void> upkeep::apply_pods() {
+  if (of_.carriers && !std::exchange(took_over_, true))
+    take_over();
+  auto done = save_routed();
   const auto plan = fitting_.take_plan();
-  const bool links_changed = watch_.take_links_changed();
-  auto done = of_.pods->apply(plan, links_changed);
-  if (!plan.whole)
-    watch_.pass_over(plan.routes, plan.gone);
-  const bool shown = std::exchange(shows_gateway_, !plan.yields && fitting_.now().far != 0);
-  result<void> bridged;
-  if (plan.yields && std::exchange(made_bridge_, false))
-    bridged = host::delete_link(of_.options.bridge);
-  if (shows_gateway_ && (!shown || links_changed || plan.whole))
-    bridged = show_gateway(plan.self->pod_cidr);
-  if (!done || !bridged)
+  bool links_changed = watch_.take_links_changed();
+  keep_first(done, keep_gateway(plan, links_changed || plan.whole));
+  if (of_.carriers)
+    keep_first(done, of_.carriers->extend(plan, links_changed));
+  links_changed |= watch_.take_links_changed();
+  keep_first(done, of_.pods->apply(plan, links_changed));
+  watch_.pass_over(plan.routes, plan.gone, plan.whole);
+  if (of_.carriers)
+    keep_first(done, of_.carriers->prune());
+  announce();
+  if (!done)
     watch_.doubt(); // the next attempt compares everything
-  return bridged ? done : bridged;
+  return done;
 }
 
-/// Nodes on other segments probe the bridge's address, which CNI would make only for a first pod.
-result<void> upkeep::show_gateway(const std::string& subnet) {
-  const auto& bridge = of_.options.bridge;
-  const auto gateway = address_in(subnet, 1) + subnet.substr(subnet.find('/'));
-  if (!host::link_exists(bridge)) {
-    const auto n = range_of(subnet).base;
-    std::array<char, 18> mac{}; // without one of its own it would change with its ports
-    (void)std::snprintf(mac.data(), mac.size(), "02:54:%02x:%02x:%02x:%02x", n >> 24, n >> 16 & 255,
-                        n >> 8 & 255, n & 255);
-    made_bridge_ = host::create_bridge(bridge, gateway, mac.data()).has_value(); // or CNI was first
-  }
-  return host::add_address(bridge, gateway);
+/// CNI would give the bridge its addresses only for a first pod, and IPv6's only after a second of
+/// duplicate address detection. Far nodes probe them, and the overlays send from them.
+result<void> upkeep::keep_gateway(const podnet_plan& plan, bool looks) {
+  const auto& o = of_.options;
+  const bool wanted = plan.self && !plan.yields
+                      && (fitting_.now().far != 0 || plan.overhead != 0 || has_ipv6(pod_ranges(o)));
+  const bool shown = std::exchange(shows_gateway_, wanted);
+  if (plan.yields && std::exchange(made_bridge_, false))
+    return host::delete_link(o.bridge);
+  if (!wanted || (shown && !looks))
+    return {};
+  if (!host::link_exists(o.bridge)) // running pods know its MAC address
+    CHECK_RETURN(of_.pods->mend_bridge());
+  if (!host::link_exists(o.bridge)) // without one of its own it would change with its ports
+    made_bridge_ = host::create_bridge(o.bridge, "", mac_of(plan.self->pod_cidr, 0x02)).has_value();
+  for (const auto& subnet : subnets_of(o, *plan.self))
+    CHECK_RETURN(host::add_address(o.bridge, gateway_of(subnet) + subnet.substr(subnet.find('/'))));
+  return host::is_up(o.bridge) ? result<void>{} : host::set_up(o.bridge);
 }
 
-void upkeep::probe_far_nodes() {
-  std::vector<host::probe> probes; // of each node, then of its gateway
-  {
-    std::lock_guard guard{lock_};
-    const auto self = fitting_.now().plan.self;
-    for (const auto& n : has_nodes_ ? fitting_.to_probe() : std::vector<node_network>{}) {
-      probes.push_back({around_.address, n.address, around_.kubelet_port, true});
-      probes.push_back(
-        {address_in(self->pod_cidr, 1), address_in(n.pod_cidr, 1), around_.kubelet_port});
-    }
+/// Lets go of the lock while it waits. False: there was nobody to probe.
+bool upkeep::probe_far_nodes(std::unique_lock<std::mutex>& held) {
+  const probe_round round{fitting_, around_.kubelet_port};
+  if (round.probes().empty())
+    return false;
+  held.unlock();
+  const auto answers =
+    host::answered(round.probes(), 1s).value_or(std::vector<bool>(round.probes().size()));
+  held.lock();
+  round.note(fitting_, answers);
+  return true;
+}
+
+/// Repairs come first: what is broken here must not count against the others.
+checkup::findings upkeep::look_at_pods(std::unique_lock<std::mutex>& held) {
+  auto done = apply_pods();
+  auto out = look_at_carriers();
+  if (probe_far_nodes(held) && has_nodes_) // the answers may choose a way, or end the wait
+    done = apply_pods();
+  if (!done) {
+    auto forwards = host::read_sysctl("net/ipv4/ip_forward");
+    out.push_back({forwards && *forwards == "1" ? severity::degraded : severity::unfit,
+                   "PodNetworkFailed", done.error().message, "see `troupe preflight node`"});
   }
-  const auto answers = host::answered(probes, 1s).value_or(std::vector<bool>(probes.size()));
-  std::lock_guard guard{lock_};
-  for (std::size_t i = 0; i < probes.size(); i += 2)
-    fitting_.note_probe(probes[i].to, answers[i], answers[i + 1]);
+  repairs_.merge(of_.pods->take_repairs());
+  return out;
+}
+
+checkup::findings upkeep::look_at_carriers() {
+  if (!took_over_)
+    return {};
+  situation_changed_ |= of_.carriers->retire(
+    [&](pod_mode mode, const auto& learned) { return fitting_.needs(mode, learned); });
+  announce();
+  return of_.carriers->look();
 }
 
 result<void> upkeep::verify_rules() {
@@ -159,19 +226,12 @@ result<void> upkeep::verify_rules() {
 }
 
 checkup::findings upkeep::look_at_network() {
-  probe_far_nodes();
-  std::lock_guard guard{lock_};
+  std::unique_lock guard{lock_};
   if (auto seen = survey(); !seen)
     return {{severity::degraded, "NetworkUnknown", seen.error().message, "try `ip route`"}};
+  auto of_pods = has_nodes_ ? look_at_pods(guard) : checkup::findings{};
   auto out = fitting_.now().findings;
-  if (has_nodes_) {
-    if (auto done = apply_pods(); !done) {
-      auto forwards = host::read_sysctl("net/ipv4/ip_forward");
-      out.push_back({forwards && *forwards == "1" ? severity::degraded : severity::unfit,
-                     "PodNetworkFailed", done.error().message, "see `troupe preflight node`"});
-    }
-    repairs_.merge(of_.pods->take_repairs());
-  }
+  std::ranges::move(of_pods, std::back_inserter(out));
   if (has_rules_) {
     std::ignore = verify_rules(); // `apply` makes them again
     if (auto done = of_.rules->apply({}); !done)
@@ -192,36 +252,12 @@ checkup::findings upkeep::look_at_network() {
   return out;
 }
 
-std::optional<firewall::situation> upkeep::changed_situation() {
+std::optional<std::vector<firewall::situation>> upkeep::changed_situation() {
   std::lock_guard guard{lock_};
   if (!std::exchange(situation_changed_, false))
     return std::nullopt;
-  const auto here = fitting_.now();
-  const auto wanted = plan_pod_network(of_.options, fitting_.nodes());
-  firewall::situation out{.pods = of_.options.cluster_cidr,
-                          .bridge = of_.options.bridge,
-                          .pod = address_in(of_.options.cluster_cidr, 2),
-                          .address = around_.address,
-                          .uplink = here.uplink,
-                          .segment = here.segment,
-                          .dns_port = around_.dns_port,
-                          .ports = around_.ports,
-                          .member_ports = around_.member_ports,
-                          .all_members = !of_.pods || wanted.self};
-  auto addresses = around_.masters;
-  for (const auto& [name, n] : fitting_.nodes())
-    addresses.push_back(n.address);
-  if (wanted.self)
-    out.pod = address_in(wanted.self->pod_cidr, 2);
-  if (!wanted.routes.empty())
-    out.other_pod = address_in(wanted.routes.front().destination, 2);
-  std::vector<ipv4_range> members;
-  for (const auto& address : addresses)
-    if (auto one = ipv4_range::parse(address);
-        one && address != out.address && !address.starts_with("127."))
-      members.push_back(*one);
-  out.members = merged(std::move(members));
-  return out;
+  return situations_of(of_.options, fitting_, around_,
+                       of_.carriers ? of_.carriers->offered() : offer{});
 }
 
 checkup::findings upkeep::look_at_host_ports() {
@@ -237,8 +273,8 @@ checkup::findings upkeep::look_at_host_ports() {
 }
 
 checkup::findings upkeep::look_at_firewall() {
-  if (auto now = changed_situation(); now && *now != situation_) {
-    situation_ = std::move(*now);
+  if (auto now = changed_situation(); now && *now != situations_) {
+    situations_ = std::move(*now);
     generation_.reset();
   }
   auto generation = rules_.now();
@@ -247,8 +283,17 @@ checkup::findings upkeep::look_at_firewall() {
     return {};
   auto out = look_at_host_ports();
   // Else there is nothing to do, and little is known.
-  if (of_.manage_firewall || situation_.all_members)
-    std::ranges::move(firewall::tend(situation_, of_.manage_firewall), std::back_inserter(out));
+  const bool all_members = situations_.front().all_members;
+  if (of_.manage_firewall || all_members)
+    for (const auto& one : situations_)
+      for (auto& found : firewall::tend(one, of_.manage_firewall))
+        if (std::ranges::count(out, found) == 0)
+          out.push_back(std::move(found));
+  if (all_members) {
+    std::lock_guard guard{lock_};
+    ports_open_ = true;
+    announce();
+  }
   // What went wrong is tried again: installing a program changes no rule.
   generation_ = generation && out.empty() ? std::optional{*generation} : std::nullopt;
   return out;

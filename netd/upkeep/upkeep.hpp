@@ -2,29 +2,18 @@
 // the machine's own networks, and the checks that repair them.
 #pragma once
 
-#include "netd/firewall/needs.hpp"
+#include "config/base/board.hpp"
 #include "netd/host/route_watch.hpp"
 #include "netd/host/rule_generation.hpp"
+#include "netd/podnet/carrier_set.hpp"
 #include "netd/podnet/pod_network.hpp"
 #include "netd/proxy/service_proxy.hpp"
-#include "netd/upkeep/fit.hpp"
 #include "netd/upkeep/host_ports.hpp"
+#include "netd/upkeep/situation.hpp"
 
 #include <mutex>
 
 namespace troupe::netd {
-
-/// What the node knows of its surroundings beside the Nodes. Addresses are IPv4.
-struct surroundings {
-  std::string address{}; // the node's
-  std::vector<std::string> name_servers{};
-  std::vector<std::string> masters{};
-  std::uint16_t dns_port = 0;                // 0: none
-  std::vector<std::uint16_t> ports{};        // TCP, of Troupe on this machine
-  std::vector<std::uint16_t> member_ports{}; // likewise on the others
-  std::uint16_t kubelet_port = 0;            // taken to be the same on all nodes
-  bool operator==(const surroundings&) const = default;
-};
 
 /// While the kernel reports no change of routes or interfaces, a check looks at no other node but
 /// those that it probes.
@@ -36,12 +25,19 @@ public:
     std::unique_ptr<host_gateway> pods;   // null: no pod network
     std::function<surroundings()> around; // called on the drivers' and the checks' threads
     bool manage_firewall = true;
+    std::unique_ptr<carrier_set> carriers{}; // null: plain routes only, and nothing to publish
   };
   explicit upkeep(parts of);
 
   /// For the network actor; null without that part. They keep this object alive.
   std::shared_ptr<proxy> as_proxy();
   std::shared_ptr<pod_network> as_pod_network();
+
+  /// What the Node's `offer_annotation` should be. Nothing: that is not known yet. A mode that is
+  /// new to a node shows only after a check of the firewall, since its peers then begin to use it.
+  std::shared_ptr<const board<std::optional<std::string>>> announcement() const {
+    return announced_;
+  }
 
   /// The checks, for one thread, which may be another than the drivers'.
   checkup::findings look_at_network();
@@ -52,10 +48,15 @@ private:
   class pods_driver;
   result<void> survey();
   result<void> apply_pods();
-  result<void> show_gateway(const std::string& subnet);
-  void probe_far_nodes();
+  void take_over();
+  void announce();
+  result<void> keep_gateway(const podnet_plan& plan, bool looks);
+  result<void> save_routed();
+  checkup::findings look_at_carriers();
+  bool probe_far_nodes(std::unique_lock<std::mutex>& held);
+  checkup::findings look_at_pods(std::unique_lock<std::mutex>& held);
   result<void> verify_rules();
-  std::optional<firewall::situation> changed_situation();
+  std::optional<std::vector<firewall::situation>> changed_situation();
   checkup::findings look_at_host_ports();
 
   std::mutex lock_; // of all up to the empty line
@@ -69,12 +70,17 @@ private:
   bool made_bridge_ = false;
   bool shows_gateway_ = false;
   bool situation_changed_ = true;
+  bool took_over_ = false;
+  bool ports_open_ = false;
+  std::optional<std::set<std::string>> saved_routed_;
+  std::shared_ptr<board<std::optional<std::string>>> announced_ =
+    std::make_shared<board<std::optional<std::string>>>();
 
   host_ports host_ports_;
   host::rule_generation rules_;
   /// The firewall's last look found nothing, which holds while these two do.
   std::optional<std::uint32_t> generation_;
-  firewall::situation situation_;
+  std::vector<firewall::situation> situations_;
 };
 
 } // namespace troupe::netd

@@ -1,5 +1,6 @@
-// What a node reads of its machine's network: firewall rules and resolv.conf.
+// What a node reads of its machine's network: firewall rules, other nodes' offers and resolv.conf.
 #include "netd/firewall/words.hpp"
+#include "netd/podnet/offer.hpp"
 #include "netd/proxy/iptables/chains.hpp"
 #include "runtime/host/resolv.hpp"
 #include "tests/fuzz/surfaces.hpp"
@@ -38,6 +39,15 @@ void run_saved_rules(std::string_view bytes) {
     same.found(saved);
     expect(same.scripts().empty() && same.was_given(saved), "what is there is not written again");
   }
+}
+
+void run_pod_network_offers(std::string_view bytes) {
+  const auto read = netd::read_offer(bytes);
+  if (!read)
+    return;
+  const netd::offer own{netd::pod_mode::vxlan, true, 8472, 84, 8285, 179};
+  expect(netd::read_offer(netd::text(*read)) == read, "what is published is read the same again");
+  expect(netd::agree(own, *read) == netd::agree(*read, own), "both ends agree");
 }
 
 void run_resolv(std::string_view bytes) {

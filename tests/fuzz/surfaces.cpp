@@ -22,6 +22,7 @@ std::span<const surface> surfaces() {
                                                 {"dns", run_dns},
                                                 {"firewalls", run_firewalls},
                                                 {"saved_rules", run_saved_rules},
+                                                {"pod_network_offers", run_pod_network_offers},
                                                 {"resolv", run_resolv},
                                                 {"overlay", run_overlay},
                                                 {"reviews", run_reviews},

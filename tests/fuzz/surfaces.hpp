@@ -53,6 +53,7 @@ void run_manifests(std::string_view bytes);
 void run_variables(std::string_view bytes);
 void run_firewalls(std::string_view bytes);
 void run_saved_rules(std::string_view bytes);
+void run_pod_network_offers(std::string_view bytes);
 void run_resolv(std::string_view bytes);
 void run_overlay(std::string_view bytes);
 void run_trace(std::string_view bytes);

@@ -24,7 +24,7 @@ struct node_settings {
   std::vector<std::string> taints; // KEY=VALUE:EFFECT
   amounts reserved;                // for the system and the kubelet
   thresholds least;                // with less available the node is under pressure
-  std::string version = "v1.36.0+troupe.0";
+  std::string version = "v1.36.0+troupe.1"; // other nodes take troupe.0 for one without overlays
   std::string provider_id;
   std::map<scarce, soft_threshold> soft{};
   duration soft_pod_grace{};  // evictionMaxPodGracePeriod

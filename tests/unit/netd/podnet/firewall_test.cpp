@@ -75,6 +75,54 @@ TEST_CASE("firewall: names that would be more than names are not used") {
   CHECK_FALSE(has_plain_names({.name = "inet a; flush ruleset"}));
 }
 
+TEST_CASE("firewall: an overlay's port is judged only while it is in use, and as untracked") {
+  auto dropped = [](const std::string& rule, bool in_use) {
+    auto s = a_node;
+    s.carriers = {{"VXLAN", "udp", 8472, in_use}};
+    const auto t = read_iptables(dialect::iptables, ":INPUT DROP\n" + rule);
+    const auto j = judge(t, "INPUT", needs_of(s), s.pods);
+    return std::ranges::count(j.dropped, "VXLAN from members", &need::of) == 1;
+  };
+  CHECK(dropped("", true));
+  CHECK_FALSE(dropped("", false));
+  CHECK_FALSE(dropped("-A INPUT -p udp --dport 8000:9000 -j ACCEPT", true));
+  CHECK(dropped("-A INPUT -p udp --dport 8472 -m conntrack --ctstate NEW -j ACCEPT", true));
+}
+
+TEST_CASE("firewall: both IP families are opened, each once, and left as they were") {
+  if (geteuid() != 0) {
+    MESSAGE("skipped: needs root to make network namespaces");
+    return;
+  }
+  situation six{"fd00::/48", "cbr0",       "fd00::2", "fd00:0:0:1::2", "fd99::11", "eth0",
+                "fd99::/64", {"fd99::12"}, 10053,     {10250},         {10250}};
+  six.carriers = {{"VXLAN", "udp", 8472}, {"BGP", "tcp", 179, true, {"fd99::1"}}};
+  spaces::space here;
+  CHECK(spaces::within(here, [&]() -> result<void> {
+    using spaces::expect;
+    auto listed = [] { return host::output_of({"nft", "-s", "list ruleset"}).value(); };
+    auto opens = [](const situation& s, std::size_t chains) {
+      const auto found = tend(s, true);
+      return found.size() == chains && std::ranges::all_of(found, [](const auto& f) {
+               return f.reason == "FirewallOpened";
+             });
+    };
+    CHECK_RETURN(
+      host::output_of({"ip6tables-nft-restore"},
+                      "*filter\n:INPUT DROP [0:0]\n-A FORWARD -s fd00::/8 -j DROP\nCOMMIT\n"));
+    CHECK_RETURN(host::output_of(
+      {"nft", "table inet f { chain a { type filter hook output priority 0; policy drop; }; }"}));
+    const auto before = listed();
+    CHECK_RETURN(expect(opens(a_node, 1) && opens(six, 3), "each opens its own"));
+    const auto opened = listed();
+    CHECK_RETURN(expect(opens(a_node, 0) && opens(six, 0) && listed() == opened, "once"));
+    CHECK_RETURN(expect(opened.find("ip6 daddr fd99::1 tcp dport 179") != std::string::npos,
+                        "also to the router"));
+    CHECK_RETURN(remove_rules());
+    return expect(listed() == before, "all is as before");
+  }));
+}
+
 TEST_CASE("firewall: each kind is opened once, follows the members, and is left as it was") {
   if (geteuid() != 0) {
     MESSAGE("skipped: needs root to make network namespaces");
@@ -115,7 +163,7 @@ TEST_CASE("firewall: each kind is opened once, follows the members, and is left 
       fewer.members.erase(fewer.members.begin());
       CHECK_RETURN(expect(tend(fewer, true).empty(), "a member that leaves is no news"));
       CHECK_RETURN(expect(listed().find("192.0.2.12") == std::string::npos, "and has no rule"));
-      CHECK_RETURN(netd::remove_network({.results = "/nowhere"}));
+      CHECK_RETURN(netd::remove_network({.results = "/nowhere", .data_dir = "/nowhere"}));
       return expect(listed() == before, "all is as before");
     }));
   }

@@ -182,17 +182,21 @@ TEST_CASE("fit: exactly one network serves pods, and no route takes from a netwo
       if (auto f = c.of(name); !f.plan.waits)
         serving.insert(f.segment);
     CHECK(serving.size() == 1);
-    const auto vpn = *ipv4_range::parse("10.244." + std::to_string(random.below(9)) + ".77/"
-                                        + std::to_string(random.between(16, 32)));
+    const auto vpn = *ip_range::parse("10.244." + std::to_string(random.below(9)) + ".77/"
+                                      + std::to_string(random.between(16, 32)));
     auto f = c.of("n1", {{vpn.text(), "", "tun0"}});
-    CHECK(f.plan.yields == overlap(vpn, *ipv4_range::parse("10.244.1.0/24")));
+    CHECK(f.plan.yields == vpn.overlaps(range_of("10.244.1.0/24")));
     for (const auto& r : f.plan.routes)
-      CHECK_FALSE(overlap(vpn, *ipv4_range::parse(r.destination)));
+      CHECK_FALSE(vpn.overlaps(range_of(r.destination)));
   }
 }
 
-const podnet_options of_n0{
-  .node = "n0", .cluster_cidr = "10.244.0.0/16", .service_cidr = "10.96.0.0/12"};
+const offer by_default{pod_mode::vxlan, true, 8472, 84};
+const podnet_options of_n0{.node = "n0",
+                           .cluster_cidr = "10.244.0.0/16",
+                           .service_cidr = "10.96.0.0/12",
+                           .second_cluster_cidr = "fd00::/48",
+                           .accepts = by_default};
 
 machine_networks machine_with(const std::vector<host::route>& more) {
   machine_networks out{.address = "192.0.2.10"};
@@ -213,11 +217,19 @@ texts said_by(fitting& f, std::map<std::string, std::string>& routes) {
     routes.erase(destination);
   for (const auto& r : plan.routes)
     routes[r.destination] = r.via;
+  for (const auto& [subnet, p] : plan.peers)
+    if (p)
+      routes["peer " + subnet] =
+        joined({p->name, joined(p->node.addresses), joined(p->node.pod_cidrs), text(p->by[0]),
+                text(p->by.back()), p->node.lives ? "lives" : ""});
+    else
+      routes.erase("peer " + subnet);
   const auto now = f.now();
   texts out{summary(now),
             joined(now.spared),
             joined(now.ceded),
             std::to_string(now.far),
+            std::to_string(plan.overhead),
             plan.waits ? "waits" : "",
             plan.yields ? "yields" : ""};
   for (const auto& one : now.findings)
@@ -259,11 +271,24 @@ TEST_CASE("fit: following nodes and probes one by one gives what looking at all 
                          random.chance(7, 8),
                          instant{std::chrono::seconds{random.below(9)}},
                          random.chance(7, 8)};
+      if (n) {
+        const offer offers[] = {by_default,
+                                by_default,
+                                {pod_mode::vxlan, false, 8472, 84},
+                                {pod_mode::udp, true, 8472, 84, 8285},
+                                {pod_mode::bgp, true, 8472, 84, 0, 179},
+                                {}};
+        n->offers = offers[random.below(std::size(offers))];
+        n->released = random.chance(1, 8);
+        if (random.chance(1, 2))
+          n->second_pod_cidr = "fd00:0:0:1" + n->pod_cidr.substr(7, 1) + "::/64";
+      }
       const bool answers = random.chance(1, 5);
+      const bool around = random.chance(1, 2);
       for (auto* f : {&followed, &whole}) {
         f->put(change);
         for (const auto& one : f->to_probe())
-          f->note_probe(one.address, true, answers);
+          f->note_probe(one.address, true, answers, around);
       }
       whole.set_machine(machine);
       REQUIRE(joined(said_by(followed, followed_routes)) == joined(said_by(whole, whole_routes)));
@@ -292,16 +317,137 @@ TEST_CASE("fit: among many nodes, one that comes or goes costs one route") {
   CHECK(effort::spent.visited - visited == 3);
 }
 
+node_network node_at(const std::string& address, int number,
+                     std::optional<offer> offers = by_default) {
+  return {address,
+          "10.244." + std::to_string(number) + ".0/24",
+          true,
+          true,
+          instant{std::chrono::seconds{number}},
+          true,
+          {},
+          {},
+          offers};
+}
+
+/// Its routes as "GATEWAY DEVICE", its carriers, and the bytes that pods leave to them.
+std::string ways_in(const podnet_plan& plan) {
+  texts out;
+  for (const auto& r : plan.routes)
+    out.push_back(r.device.empty() ? r.via : r.device);
+  for (const auto& [subnet, p] : plan.peers)
+    for (const auto mode : p ? p->by : std::vector<pod_mode>{})
+      out.push_back(text(mode));
+  out.push_back(std::to_string(plan.overhead));
+  return joined(out, " ");
+}
+
+TEST_CASE("fit: the way to another node's pods follows from what both have published") {
+  const offer indirect{pod_mode::vxlan, false, 8472, 84};
+  const offer udp{.mode = pod_mode::udp, .udp_port = 8285};
+  const offer bgp{.mode = pod_mode::bgp, .bgp_port = 179};
+  const offer to_bgp{pod_mode::bgp, true, 8472, 84, 0, 179};
+  const offer to_routes{pod_mode::routes, true, 8472, 84};
+  struct row {
+    offer own;
+    std::optional<offer> its;
+    std::string near;
+    std::string far;
+    bool released = false;
+  };
+  const std::string plain = "192.0.2.11 0";
+  const std::string wrapped = "cbr0-vxlan vxlan 50";
+  const std::vector<row> rows{{by_default, by_default, plain, wrapped},
+                              {by_default, indirect, wrapped, wrapped},
+                              {by_default, std::nullopt, plain, "0"},
+                              {by_default, std::nullopt, plain, "0", true},
+                              {indirect, by_default, plain, "vxlan 0", true}, // it was downgraded
+                              {by_default, offer{pod_mode::vxlan, true, 4789, 84}, plain, "0"},
+                              {by_default, offer{}, plain, "0"},
+                              {by_default, to_routes, plain, wrapped},
+                              {to_routes, to_routes, plain, "0"},
+                              {udp, udp, plain, "udp 28"},
+                              {udp, by_default, plain, "eth0 0"},
+                              {bgp, bgp, "192.0.2.11 bgp 0", "bgp 0"},
+                              {to_bgp, by_default, plain, wrapped},
+                              {to_bgp, to_bgp, "192.0.2.11 bgp 0", "cbr0-vxlan vxlan bgp 50"}};
+  for (const auto& r : rows) {
+    CAPTURE(&r - rows.data());
+    auto ways_to = [&](const char* address) {
+      auto other = node_at(address, 1, r.its);
+      other.released = r.released;
+      return ways_in(
+        fit(of_n0, {{"n0", node_at("192.0.2.10", 0, r.own)}, {"n1", other}}, machine_with({}))
+          .plan);
+    };
+    CHECK(ways_to("192.0.2.11") == r.near);
+    CHECK(ways_to("172.16.0.5") == r.far);
+  }
+}
+
+TEST_CASE(
+  "fit: silence is reported with the fix of the pair's mode, and a family that nothing carries") {
+  const std::pair<offer, const char*> rows[] = {
+    {by_default, "UDP port 8472 pass between the nodes, or give the routers"},
+    {{.mode = pod_mode::udp, .udp_port = 8285}, "UDP port 8285 pass"},
+    {{.mode = pod_mode::bgp, .bgp_port = 179}, "bgpPeers"},
+    {{}, "or put all nodes on one network"}};
+  for (const auto& row : rows) {
+    auto o = of_n0;
+    o.accepts = row.first;
+    node_networks both{{"n0", node_at("192.0.2.10", 0, row.first)},
+                       {"n1", node_at("172.16.0.5", 1, row.first)}};
+    both["n1"].second_pod_cidr = "fd00:0:0:1::/64";
+    reaches probed;
+    for (int i = 0; i < 3; ++i)
+      probed.note("172.16.0.5", true, false);
+    const auto f = fit(o, both, machine_with({}), probed);
+    CHECK(
+      summary(f)
+      == (f.plan.overhead != 0 ? "NodesUnreachable" : "NodesUnreachable, PodFamilyUnreachable"));
+    CHECK(f.findings.at(0).fix.find(row.second) != std::string::npos);
+  }
+}
+
+TEST_CASE(
+  "fit: among 5,000 far nodes, one round of probes lets a new node start, and a peer costs one") {
+  auto o = of_n0;
+  o.cluster_cidr = "10.0.0.0/10";
+  fitting f{o};
+  f.set_machine(machine_with({}));
+  auto numbered = [](int i) {
+    const auto n = static_cast<std::uint32_t>(i);
+    auto out = node_at(i == 0 ? "192.0.2.10" : address_in("172.16.0.0/16", n), 5000 - i);
+    out.pod_cidr = address_in("10.0.0.0/10", n * 256) + "/24";
+    return out;
+  };
+  node_changes all{.whole = true};
+  for (int i = 0; i < 5000; ++i)
+    all.nodes["n" + std::to_string(i)] = numbered(i);
+  f.put(all);
+  CHECK(f.take_plan().peers.size() == 4999);
+  CHECK(f.now().plan.waits);
+  for (const auto& n : f.to_probe())
+    f.note_probe(n.address, true, true);
+  CHECK_FALSE(f.now().plan.waits);
+  const auto visited = effort::spent.visited;
+  f.put({.nodes = {{"new", numbered(5000)}}});
+  CHECK(ways_in(f.take_plan()) == "cbr0-vxlan vxlan 50");
+  CHECK(effort::spent.visited - visited == 1);
+}
+
 TEST_CASE("ranges: merging keeps exactly the addresses") {
-  CHECK(merged({{4}, {5}, {6}, {7}, {9}, {10}, {6}}) == texts{"0.0.0.4/30", "0.0.0.9", "0.0.0.10"});
+  auto at = [](std::uint64_t n) { return range_of("0.0.0." + std::to_string(n)); };
+  CHECK(merged({at(4), at(5), at(6), at(7), at(9), at(10), at(6), range_of("::3"), range_of("::2")})
+        == texts{"0.0.0.4/30", "0.0.0.9", "0.0.0.10", "::2/127"});
   random_source random{3};
   for (int round = 0; round < 100; ++round) {
-    std::vector<ipv4_range> some(random.below(60));
+    std::vector<ip_range> some(random.below(60));
     for (auto& one : some)
-      one.base = static_cast<std::uint32_t>(random.below(32));
+      one = at(random.below(32));
     const auto all = merged(some);
-    for (ipv4_range one; one.base < 40; ++one.base)
-      CHECK(std::ranges::count_if(all, [&](auto& r) { return ipv4_range::parse(r)->holds(one); })
+    for (auto one = at(0); one < at(40); ++one.base[3])
+      CHECK(std::ranges::count_if(all, [&](auto& r) { return range_of(r).holds(one); })
             == (std::ranges::count(some, one) > 0 ? 1 : 0));
   }
 }

@@ -6,7 +6,7 @@
 #include "netd/proxy/modes.hpp"
 #include "netd/proxy/nftables/table.hpp"
 #include "netd/upkeep/upkeep.hpp"
-#include "tests/unit/netd/podnet/spaces.hpp"
+#include "tests/unit/netd/podnet/cni.hpp"
 
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
@@ -18,41 +18,10 @@
 namespace troupe::netd {
 namespace {
 
-using spaces::expect;
-using spaces::space;
 using spaces::within;
-
-struct folder {
-  std::string path;
-  folder() {
-    char name[] = "/tmp/troupe-podnet.XXXXXX";
-    path = mkdtemp(name);
-  }
-  folder(const folder&) = delete;
-  folder& operator=(const folder&) = delete;
-  ~folder() {
-    std::error_code ignored;
-    std::filesystem::remove_all(path, ignored);
-  }
-};
-
-podnet_options options_of(const folder& data, const std::string& node) {
-  return {.node = node,
-          .cluster_cidr = "10.244.0.0/16",
-          .cni_file = data.path + "/net.d/10-troupe.conflist",
-          .ipam_dir = data.path + "/addresses",
-          .results = data.path + "/results"};
-}
 
 const std::map<std::string, node_network> nodes{{"n1", {"10.99.0.11", "10.244.1.0/24"}},
                                                 {"n2", {"10.99.0.12", "10.244.2.0/24"}}};
-
-bool is_root() {
-  if (geteuid() == 0)
-    return true;
-  MESSAGE("skipped: needs root to make network namespaces");
-  return false;
-}
 
 result<void> join_fabric(const std::string& address) {
   CHECK_RETURN(host::set_up("lo"));
@@ -60,35 +29,7 @@ result<void> join_fabric(const std::string& address) {
   return host::set_up("eth0");
 }
 
-nlohmann::json read_json(const std::string& path) {
-  std::ifstream in(path);
-  return nlohmann::json::parse(in, nullptr, false);
-}
-
-/// What a runtime does for a pod, with the first plugin of the list. In the node's namespace.
-result<void> add_pod(const folder& data, const space& pod, const std::string& id) {
-  auto list = read_json(data.path + "/net.d/10-troupe.conflist");
-  CHECK_RETURN(expect(list.is_object(), "the CNI configuration is JSON"));
-  auto plugin = list["plugins"][0];
-  plugin["cniVersion"] = list["cniVersion"];
-  plugin["name"] = list["name"];
-  std::ofstream(data.path + "/" + id + ".in") << plugin.dump();
-  setenv("CNI_COMMAND", "ADD", 1);
-  setenv("CNI_CONTAINERID", id.c_str(), 1);
-  setenv("CNI_NETNS", pod.path().c_str(), 1);
-  setenv("CNI_IFNAME", "eth0", 1);
-  setenv("CNI_PATH", "/usr/lib/cni", 1);
-  auto command =
-    "/usr/lib/cni/bridge < " + data.path + "/" + id + ".in > " + data.path + "/" + id + ".out";
-  CHECK_RETURN(expect(system(command.c_str()) == 0, "the bridge plugin adds the pod"));
-  std::filesystem::create_directory(data.path + "/results");
-  nlohmann::json record{{"networkName", "troupe"},
-                        {"result", read_json(data.path + "/" + id + ".out")}};
-  std::ofstream(data.path + "/results/troupe-" + id) << record.dump();
-  return {};
-}
-
-std::string address_of(const folder& data, const std::string& id) {
+std::string pod_address(const folder& data, const std::string& id) {
   auto text = read_json(data.path + "/" + id + ".out")["ips"][0].value("address", "");
   return text.substr(0, text.find('/'));
 }
@@ -265,9 +206,9 @@ TEST_CASE("pod network: pods of two nodes reach each other, also by a cluster IP
     CHECK_RETURN(start(data2, "n2", "10.99.0.12/24"));
     return add_pod(data2, c, "c");
   }));
-  auto ip_a = address_of(data1, "a");
-  auto ip_b = address_of(data1, "b");
-  auto ip_c = address_of(data2, "c");
+  auto ip_a = pod_address(data1, "a");
+  auto ip_b = pod_address(data1, "b");
+  auto ip_c = pod_address(data2, "c");
   CHECK(ip_a.starts_with("10.244.1."));
   CHECK(ip_c.starts_with("10.244.2."));
   // A server answers with the address that it sees: a pod keeps its own on the way.
