@@ -11,8 +11,8 @@ std::string cni_folder(const settings::node& of);
 
 netd::podnet_options podnet_options_of(const settings::node& of);
 
-/// None for simulated pods. `invalid` for a proxyMode or podNetwork that is not built: there are
-/// nftables and none; vxlan and host-gw (both without encapsulation: podnet/plan.hpp) and none.
+/// Changes nothing yet. None for simulated pods. Fails, with the fix, for a proxyMode or podNetwork
+/// that this machine cannot run; the default podNetwork falls back to plain routes.
 /// `around`: see netd/upkeep/upkeep.hpp; null: only the node's address is known.
 result<drivers> make_drivers(const settings::node& of,
                              std::function<netd::surroundings()> around = {});

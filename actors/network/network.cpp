@@ -2,6 +2,9 @@
 
 #include "actors/kernel/actor.hpp"
 #include "actors/network/picture.hpp"
+#include "config/api/peek.hpp"
+
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 
@@ -38,6 +41,13 @@ struct source {
   revision told{};
 };
 
+/// At most one write of the annotation between two `repeat`s: the watch shows it a little later.
+struct announcing {
+  bool asking = false;
+  bool asked = false;
+  std::string failure; // of the last attempt
+};
+
 struct network_state {
   network_state() = default;
   network_dependencies with;
@@ -47,6 +57,7 @@ struct network_state {
   source nodes;
   lane rules;
   lane pods;
+  announcing note;
   bool pods_ready = false;
   std::uint64_t healed = 0;
 };
@@ -79,7 +90,57 @@ void show_problem(const network_state& s) {
     out = "the pod network cannot be set up: " + s.pods.failure;
   if (!s.rules.failure.empty())
     out += (out.empty() ? "" : "; ") + ("Services cannot be set up: " + s.rules.failure);
+  if (!s.note.failure.empty())
+    out += (out.empty() ? "" : "; ") + ("the pod network cannot be announced: " + s.note.failure);
   s.with.problem->set(std::move(out));
+}
+
+api::request annotation_patch(const network_dependencies& with, const std::string& text) {
+  nlohmann::json patch;
+  patch["metadata"]["annotations"][netd::offer_annotation] =
+    text.empty() ? nlohmann::json{} : nlohmann::json(text);
+  api::request out;
+  out.verb = api::verb::patch;
+  out.version = "v1";
+  out.resource = "nodes";
+  out.name = with.node.node;
+  out.from = with.as;
+  out.options.field_manager = "network";
+  out.patch = api::patch_type::merge;
+  out.body = patch.dump();
+  return out;
+}
+
+/// Empty: there is none.
+std::string refusal_in(const result<client::called>& r) {
+  if (!r)
+    return r.error().message;
+  const auto& said = r->answer;
+  if (said.code >= 200 && said.code < 300)
+    return {};
+  const auto why =
+    said.body && said.as == api::media::json ? api::peek_text(*said.body, {"message"}) : "";
+  return why.empty() ? "the API answered " + std::to_string(said.code) : why;
+}
+
+void announce(pointer self) {
+  auto& s = self->state;
+  const auto wanted =
+    s.with.drivers.announcement ? s.with.drivers.announcement->get() : std::nullopt;
+  if (!wanted || !s.known->announced() || s.note.asking || s.note.asked)
+    return;
+  if (wanted == s.known->announced()) {
+    if (!std::exchange(s.note.failure, {}).empty())
+      show_problem(s);
+    return;
+  }
+  s.note.asking = s.note.asked = true;
+  self->ask(s.with.server, client::call{annotation_patch(s.with, *wanted)}, client::call_deadline)
+    .then([self](const result<client::called>& r) {
+      self->state.note.asking = false;
+      self->state.note.failure = refusal_in(r);
+      show_problem(self->state);
+    });
 }
 
 void finish(pointer self, lane_id which, const result<void>& done) {
@@ -145,6 +206,7 @@ void work_on_pods(pointer self) {
         self->state.pods_ready = has_subnet;
       else
         self->state.known->put_back(*shared);
+      announce(self);
       finish(self, lane_id::pods, done);
     });
 }
@@ -177,6 +239,7 @@ void take(pointer self, const client::informed::news& news) {
   else if (news.resource == "nodes") {
     note(s.nodes, kind::nodes, lane_id::pods);
     work(self, lane_id::rules); // this node may be in another zone
+    announce(self);
   }
 }
 
@@ -214,14 +277,18 @@ network_interface::behavior_type behave(pointer self, network_dependencies with)
     s.services.from = s.with.services;
     s.slices.from = s.with.slices;
   }
-  if (s.with.drivers.pods || s.with.drivers.proxy)
+  if (s.with.drivers.pods || s.with.drivers.proxy || s.with.drivers.announcement)
     s.nodes.from = s.with.nodes;
   subscribe(self);
   self->after(s.with.sync, check{});
   return {
     [self](const client::informed& m) { take(self, *m.what); },
     [self](const describe&) -> kernel::reply<described> { return describe_state(self->state); },
-    [self](const repeat&) { subscribe(self); },
+    [self](const repeat&) {
+      subscribe(self);
+      self->state.note.asked = false;
+      announce(self);
+    },
     [self](const check&) { check_kernel(self); },
     [self](const try_again& m) {
       lane_of(self, m.which).busy = false;

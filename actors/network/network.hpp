@@ -11,10 +11,12 @@
 //
 // It works on differences, one piece of work per driver at a time: what comes meanwhile is added up
 // and goes with the next one. It survives its own restart (drivers know what the kernel has) and
-// heals what others remove, every `sync`.
+// heals what others remove, every `sync`. It keeps the annotation of its Node that tells the others
+// which pod networks this node accepts.
 #pragma once
 
 #include "actors/client/informer.hpp"
+#include "actors/client/protocol.hpp"
 #include "actors/kernel/place.hpp"
 #include "actors/kernel/pool.hpp"
 #include "config/base/board.hpp"
@@ -26,6 +28,7 @@
 #include <string>
 
 namespace troupe::netd {
+class udp_overlay;
 class upkeep;
 struct surroundings;
 } // namespace troupe::netd
@@ -36,6 +39,10 @@ struct drivers {
   std::shared_ptr<netd::proxy> proxy;      // null: no service rules
   std::shared_ptr<netd::pod_network> pods; // null: no pod network
   std::shared_ptr<netd::upkeep> upkeep{};  // has their checks; null: there are none
+  /// What this Node's annotation `netd::offer_annotation` should be. Empty: it should have none;
+  /// nothing: that is not known yet. Null: it is left alone.
+  std::shared_ptr<const board<std::optional<std::string>>> announcement{};
+  std::shared_ptr<netd::udp_overlay> overlay{}; // for overlay.hpp; null: there is none
 };
 
 /// Takes rules, routes and settings back: an orderly stop's last step, or the first after a crash.
@@ -57,6 +64,8 @@ struct network_dependencies {
   netd::own_places own{};                      // what is not for every Service
   /// Is told of each Service that is not served as it asks; null: nobody is. Must not block.
   std::function<void(const netd::objection&)> report{};
+  client::api_actor server{}; // for the announcement
+  api::user as{};
 };
 
 /// How is it going?

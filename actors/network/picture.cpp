@@ -34,6 +34,10 @@ void picture::note_one(kind of, const api::event& e) {
     if (e.of->meta.name == node_.node) {
       auto zone = e.of->meta.labels.find("topology.kubernetes.io/zone");
       routes_.set_zone(zone == e.of->meta.labels.end() ? std::string{} : zone->second);
+      const auto& notes = e.of->meta.annotations;
+      const auto said = notes.find(netd::offer_annotation);
+      announced_ =
+        gone ? std::nullopt : std::optional{said == notes.end() ? std::string{} : said->second};
     }
     gone ? routes_.remove_node(e.of->meta.name) : routes_.put_node(*e.of);
     put_node(e.of->meta.name, gone ? std::nullopt : netd::network_of(*e.of));
@@ -62,6 +66,8 @@ void picture::forget_others(kind of, const std::vector<api::event>& present) {
         routes_.remove_slice(key);
     break;
   case kind::nodes:
+    if (!keys.contains(node_.node))
+      announced_.reset();
     for (auto at = nodes_.begin(); at != nodes_.end();)
       if (const auto name = (at++)->first; !keys.contains(name))
         put_node(name, std::nullopt);

@@ -40,6 +40,8 @@ public:
   void put_back(netd::node_changes failed);
   /// This node has an address, and a subnet of the cluster's.
   bool has_subnet() const;
+  /// This node's `netd::offer_annotation`. Empty: its Node has none; nothing: there is no Node.
+  const std::optional<std::string>& announced() const { return announced_; }
 
 private:
   void note_one(kind of, const api::event& e);
@@ -52,6 +54,7 @@ private:
   netd::route_changes left_{.services = {}, .whole = true};
   netd::node_networks nodes_;
   netd::node_changes nodes_left_{.nodes = {}, .whole = true};
+  std::optional<std::string> announced_;
   bool services_known_ = false;
   bool slices_known_ = false;
   bool nodes_known_ = false;

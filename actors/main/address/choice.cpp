@@ -13,7 +13,8 @@ bool is_lasting(const host::assigned& a) { return a.lifetime > virtual_lifetime;
 
 /// The bridges of pods, containers and virtual machines lead to no other machine.
 bool is_inner(const std::string& interface) {
-  constexpr std::array names{"cbr0", "cni", "docker", "br-", "podman", "virbr", "lxcbr", "lxdbr"};
+  constexpr std::array names{"cbr0",   "troupe-udp", "cni",   "docker", "br-",
+                             "podman", "virbr",      "lxcbr", "lxdbr"};
   return std::ranges::any_of(names, [&](const char* n) { return interface.starts_with(n); });
 }
 

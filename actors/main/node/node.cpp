@@ -33,6 +33,7 @@
 #include "actors/names/names.hpp"
 #include "actors/names/start.hpp"
 #include "actors/network/drivers.hpp"
+#include "actors/network/overlay.hpp"
 #include "actors/usage/meter.hpp"
 #include "actors/usage/pages.hpp"
 #include "config/base/finding.hpp"
@@ -343,7 +344,9 @@ result<kernel::child> node::network_child() {
                                   .sync = with_.proxy_sync,
                                   .stand_in = dns_.routes,
                                   .own = own_places_of(with_),
-                                  .report = report};
+                                  .report = report,
+                                  .server = api_.handle(),
+                                  .as = kubelet::node_user(with_.name)};
   return kernel::child{.name = "network", .spawn = [d](const kernel::place& at) {
                          return network::spawn_network(at, d);
                        }};
@@ -424,6 +427,8 @@ result<kernel::tree> node::tree() {
     {.name = "kubelet", .spawn = kernel::subtree(std::move(kubelet))}};
   if (claim.child.spawn)
     out.children.push_back(claim.child);
+  if (network_.overlay)
+    out.children.push_back(network::overlay_child(network_.overlay));
   if (dns_.server)
     out.children.push_back(names_child());
   if (up::has_hollow_nodes(with_)) {

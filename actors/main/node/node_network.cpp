@@ -3,6 +3,7 @@
 #include "actors/main/master/master_parts.hpp"
 #include "netd/firewall/firewall.hpp"
 #include "netd/host/link.hpp"
+#include "netd/upkeep/carriers.hpp"
 #include "netd/upkeep/removal.hpp"
 #include "netd/upkeep/upkeep.hpp"
 
@@ -44,6 +45,9 @@ result<network::drivers> start_network(const settings::node& with, const names::
     return now;
   };
   OR_RETURN(auto made, network::make_drivers(with, around));
+  // Another plugin may need the ports of the mode that this node had before.
+  if (with.runtime != settings::runtime_kind::simulated && !made.pods)
+    CHECK_RETURN(netd::remove_carriers(network::podnet_options_of(with)));
   if (auto upkeep = made.upkeep) {
     checks.push_back({"network", [upkeep] { return upkeep->look_at_network(); }});
     checks.push_back({"firewall", [upkeep] { return upkeep->look_at_firewall(); }});
@@ -72,7 +76,7 @@ checkup::check ports_check(std::string address, std::vector<std::uint16_t> ports
     auto now = rules->now(); // fails for all but root
     if (!now || (clear_at == *now && !firewall::has_legacy_tables()))
       return {};
-    auto routes = host::listed_routes();
+    auto routes = host::listed_routes(family_of(wanted.address) == ip_family::v6);
     auto here =
       netd::fit({}, {}, {wanted.address, routes ? *routes : std::vector<host::listed_route>{}});
     wanted.uplink = here.uplink;

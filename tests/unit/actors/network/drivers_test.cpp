@@ -13,6 +13,7 @@ TEST_CASE("network drivers: each setting asks for its own") {
   REQUIRE(none.has_value());
   CHECK_FALSE(none->proxy);
   CHECK_FALSE(none->pods);
+  CHECK(none->announcement->get() == ""); // an earlier one is removed
   with.network = settings::pod_network::host_gw;
   with.proxy = settings::proxy_mode::nftables;
   auto both = make_drivers(with); // touches nothing yet
@@ -23,17 +24,26 @@ TEST_CASE("network drivers: each setting asks for its own") {
   CHECK_FALSE(make_drivers(with)->pods);
 }
 
-TEST_CASE("network drivers: what is not built is refused, not replaced") {
-  for (auto mode : {settings::proxy_mode::iptables, settings::proxy_mode::ipvs,
-                    settings::proxy_mode::userspace}) {
+TEST_CASE("network drivers: settings that cannot work are refused with the fix") {
+  const std::vector<std::pair<void (*)(settings::node&), std::string>> rows{
+    {[](settings::node& n) { n.pod_mtu = 500; },
+     "podMTU: 500 is too small for IPv4; give at least 576"},
+    {[](settings::node& n) {
+       n.pod_mtu = 1200;
+       n.net.second_pod_cidr = "fd00::/56";
+     },
+     "give at least 1280"},
+    {[](settings::node& n) { n.vxlan_port = n.udp_overlay_port; }, "are both 8285"},
+    {[](settings::node& n) {
+       n.network = settings::pod_network::bgp;
+       n.bgp_peers = {{"router", "1"}};
+     },
+     "bgpPeers"}};
+  for (const auto& row : rows) {
     settings::node with{.data_dir = "/data"};
-    with.proxy = mode;
-    CHECK(make_drivers(with).error().reason == reason::invalid);
-  }
-  for (auto kind : {settings::pod_network::udp, settings::pod_network::bgp}) {
-    settings::node with{.data_dir = "/data"};
-    with.network = kind;
-    CHECK(make_drivers(with).error().reason == reason::invalid);
+    row.first(with);
+    const auto message = make_drivers(with).error().message;
+    CHECK_MESSAGE(message.find(row.second) != std::string::npos, message);
   }
 }
 

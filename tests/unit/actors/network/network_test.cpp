@@ -51,6 +51,10 @@ struct fixture {
   std::shared_ptr<noting_pods> pods = std::make_shared<noting_pods>();
   heard asked;
   std::shared_ptr<board<std::string>> problem = std::make_shared<board<std::string>>();
+  std::shared_ptr<board<std::optional<std::string>>> announcement =
+    std::make_shared<board<std::optional<std::string>>>();
+  std::vector<api::request> written; // to the API
+  int code = 200;                    // of its answers
   network_actor actor;
   revision upto{};
 
@@ -60,15 +64,33 @@ struct fixture {
     auto [slices, to_slices] = world.listener<client::informer_actor, client::inform>("slices");
     auto [nodes, to_nodes] = world.listener<client::informer_actor, client::inform>("nodes");
     asked = to_services;
+    auto server = kernel::spawn<client::api_actor, kernel::stateless>(
+      world.at("api"), [this](kernel::self_ptr<client::api_actor, kernel::stateless>) {
+        return client::api_actor::behavior_type{
+          [this](const client::call& m) -> kernel::reply<client::called> {
+            written.push_back(m.what);
+            client::called out;
+            out.answer.code = code;
+            return out;
+          },
+          [](const client::open_watch&) -> kernel::reply<client::watch_opened> {
+            return client::watch_opened{};
+          },
+          [](const client::next_events&) -> kernel::reply<client::events> {
+            return client::events{};
+          },
+          [](const client::close_watch&) {}};
+      });
     actor = spawn_network(
       world.at("network"),
       {.services = services,
        .slices = slices,
        .nodes = nodes,
-       .drivers = {.proxy = proxy, .pods = pods},
+       .drivers = {.proxy = proxy, .pods = pods, .announcement = announcement},
        .pool = world.world.make_pool(world.process),
        .node = {.node = "n1", .cluster_cidr = "10.244.0.0/16", .cni_file = {}, .ipam_dir = {}},
-       .problem = problem});
+       .problem = problem,
+       .server = server});
     world.settle();
   }
 
@@ -106,6 +128,36 @@ TEST_CASE("network actor: an endpoint's change reaches the proxy within millisec
   CHECK_FALSE(f.proxy->seen[1].whole);
   CHECK(f.proxy->seen[1].services.at("default/web")->at(0).ways[0].endpoints
         == std::vector<netd::endpoint>{{"10.244.1.2", 8080}});
+}
+
+TEST_CASE("network actor: its Node says what the node accepts, and a refusal is shown") {
+  fixture f;
+  auto show = [&](const std::string& text) {
+    f.tell("nodes", {added(parsed(R"({"apiVersion":"v1","kind":"Node","metadata":{"name":"n1",)"
+                                  R"("annotations":{"troupe.io/pod-network":")"
+                                  + text + R"("}}})"))});
+    f.world.advance(10s);
+  };
+  f.known();
+  f.world.advance(10s);
+  CHECK(f.written.empty());
+  f.announcement->set("a");
+  f.code = 403;
+  f.world.advance(10s);
+  REQUIRE((f.written.size() >= 2 && f.written.size() <= 6));
+  CHECK(f.written[0].name == "n1");
+  CHECK(f.written[0].body == R"({"metadata":{"annotations":{"troupe.io/pod-network":"a"}}})");
+  CHECK(f.problem->get() == "the pod network cannot be announced: the API answered 403");
+  f.code = 200;
+  f.written.clear();
+  show("a");
+  CHECK(f.written.empty());
+  CHECK(f.problem->get().empty());
+  show("somebody else's");
+  CHECK_FALSE(f.written.empty());
+  f.announcement->set("");
+  f.world.advance(10s);
+  CHECK(f.written.back().body == R"({"metadata":{"annotations":{"troupe.io/pod-network":null}}})");
 }
 
 TEST_CASE("network actor: what comes during an application goes with the next one, together") {
