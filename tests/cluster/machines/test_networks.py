@@ -1,5 +1,6 @@
 """A node keeps its machine's own networks, follows its resolv.conf, and says when its pods cannot be reached."""
 import socket
+import subprocess
 
 import pytest
 
@@ -58,7 +59,7 @@ def test_networks_that_appear_later_stay_the_machine_s(site):
 
 
 @pytest.mark.long
-def test_a_node_behind_a_router_is_not_ready_and_the_others_are(site):
+def test_a_node_behind_a_router_that_blocks_vxlan_is_not_ready_and_the_others_are(site):
     web = Web(site.machine("n1"), site.machine("n2"))
     first, second = web.nodes
     since = [first.condition(node.name)["lastTransitionTime"] for node in web.nodes]
@@ -67,10 +68,14 @@ def test_a_node_behind_a_router_is_not_ready_and_the_others_are(site):
     first.wait_ready("far")
     assert far.stop("node") == 0
     far.move("10.224.0.5", "10.224.0.0/24")
+    subprocess.run(["nft", "add table ip t; add chain ip t c { type filter hook forward priority 0; }; "
+                    "add rule ip t c udp dport 8472 drop"], check=True)
     far.start("node", *QUICK, "--set", "nodeIP=10.224.0.5")
     assert "n1 (10.223.0.11)" in web.problem(far, "PodsUnreachable")
     web.wait_unready(far)
     web.wait_sound(first, second)
+    subprocess.run(["nft", "delete table ip t"], check=True)
+    web.wait_sound(far, first, second)
 
     # The address of n2, on an interface that leads nowhere: what Vagrant's NAT does.
     assert far.stop("node") == 0

@@ -1,4 +1,4 @@
-"""Nodes on different segments are Ready exactly when the routers carry their pods' packets."""
+"""Where VXLAN is blocked, nodes on different segments are Ready exactly when the routers carry their pods' packets."""
 import subprocess
 
 import pytest
@@ -15,9 +15,10 @@ def test_routers_carry_the_pods_until_they_lose_a_route(site):
     first, far = site.machine("n1"), site.machine("far", lan="10.224.0.0/24")
     ip(f"route add 10.244.0.0/24 via {first.address}")
     ip(f"route add 10.244.1.0/24 via {far.address}")
-    # A firewall between them keeps pods from the kubelets, and counts the probes.
+    # A firewall between them keeps pods from the kubelets, counts those probes, and blocks VXLAN.
     router = ["nft", "add table ip t; add chain ip t c { type filter hook forward priority 0; }; "
-              "add rule ip t c ip saddr 10.244.0.0/16 tcp dport 10250 counter drop"]
+              "add rule ip t c ip saddr 10.244.0.0/16 tcp dport 10250 counter drop; "
+              "add rule ip t c udp dport 8472 drop"]
     subprocess.run(router, check=True)
     web = Web(first, far)
     web.wait_working()
