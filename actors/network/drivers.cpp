@@ -118,6 +118,8 @@ result<drivers> make_drivers(const settings::node& of, std::function<netd::surro
   }
   if (of.proxy != settings::proxy_mode::none) {
     OR_RETURN(out.rules, netd::open_proxy(proxy_choice_of(of)));
+  } else {
+    CHECK_RETURN(netd::remove_all_proxies(of.data_dir));
   }
   if (!out.rules && !out.pods)
     return made;
