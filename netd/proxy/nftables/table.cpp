@@ -122,9 +122,16 @@ void nft_table::spare(std::vector<std::string> spared, std::vector<std::string> 
   options_.ceded = std::move(ceded);
 }
 
+/// Empty: there is no such table. To list one chain, or all tables, nft 1.0.6 reads all elements.
+std::string nft_table::listed_chains() {
+  const auto all = run("list chains\n").value_or("");
+  const auto begin = all.find("table " + table_of(options_) + " {");
+  return begin == std::string::npos ? "" : all.substr(begin, all.find("\n}", begin) - begin);
+}
+
 bool nft_table::exists() {
   const auto chain = detour_ != nullptr ? detour_->name() : "dispatch";
-  return run("list chain " + table_of(options_) + ' ' + chain + '\n').has_value();
+  return listed_chains().find("chain " + chain + " {") != std::string::npos;
 }
 
 std::map<std::string, std::string> nft_table::elements_of(const std::string& map) {
@@ -137,9 +144,7 @@ result<void> nft_table::remove() {
   if (detour_ != nullptr && !exists())
     return {};
   const auto table = "table " + table_of(options_) + "\n";
-  // Not `list tables`: for that nft 1.0.6 reads all rules and elements.
-  const auto all = run("list chains\n").value_or("");
-  if (all.find("table " + table_of(options_) + " {") != std::string::npos)
+  if (!listed_chains().empty())
     CHECK_RETURN(run("add " + table + "delete " + table)); // it may have gone meanwhile
   return {};
 }

@@ -36,6 +36,7 @@ private:
   nft_table(context c, proxy_options options, detour* by);
   result<std::string> run(const std::string& script);
   result<void> change(const std::string& script);
+  std::string listed_chains();
   result<void> remember_frame();
   result<void> compare();
 
