@@ -1,4 +1,5 @@
 // What pods and other machines meet at a node, in every mode, and whose address endpoints see.
+#include "netd/firewall/firewall.hpp"
 #include "netd/host/bridged.hpp"
 #include "tests/unit/netd/proxy/site.hpp"
 
@@ -93,6 +94,33 @@ TEST_CASE("proxy: a pod that uses one UDP port for two Services has each answer 
         CHECK_RETURN(expect(client.hear() == question.substr(0, 1024), "the answer"));
       }
       return {};
+    });
+  });
+}
+
+TEST_CASE("proxy: iptables mode shares its tables with a firewall that drops, or accepts first") {
+  in_own_namespace([]() -> result<void> {
+    small_site site;
+    CHECK_RETURN(site.make());
+    CHECK_RETURN(shell("iptables-nft -A FORWARD -j DROP"));
+    OR_RETURN(auto table, open_mode(iptables_mode(iptables::back_end::nft)));
+    CHECK_RETURN(table->apply(routed_ways()));
+    const firewall::situation here{.pods = options.cluster_cidr,
+                                   .bridge = "cbr0",
+                                   .pod = "10.244.1.2",
+                                   .address = "192.0.2.1",
+                                   .uplink = "uplink"};
+    CHECK_RETURN(expect(firewall::tend(here, true).size() == 1, "the firewall is opened"));
+    CHECK_RETURN(expect(firewall::tend(here, true).empty(), "our rules are not in its way"));
+    CHECK_RETURN(table->verify());
+    CHECK_RETURN(inside(site.world, []() -> result<void> {
+      CHECK_RETURN(expect_answer("192.0.2.1", 30080, "10.244.1.1", "a node port"));
+      return expect_answer("10.96.0.21", 80, "refused", "an address without a Service");
+    }));
+    CHECK_RETURN(shell("iptables-nft -I FORWARD -j ACCEPT"));
+    CHECK_RETURN(table->verify());
+    return inside(site.other_pod, [] {
+      return expect_answer("198.51.100.1", 80, "silence", "outside the source ranges");
     });
   });
 }
