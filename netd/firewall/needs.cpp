@@ -52,6 +52,9 @@ public:
     // For endpoints that are machines. Few Services have such, so no table is judged by them.
     add({.of = "node ports", .translated = true, .marked = true});
     add({.at = hook::input, .of = "node ports", .translated = true, .marked = true});
+    if (s_.ipvs) // it takes packets in, sends them out again, and has the answers forwarded
+      for (const auto at : {hook::input, hook::output, hook::forward})
+        add({.at = at, .of = "Services by IPVS", .of_ipvs = true});
     add({.at = hook::input, .of = "Services", .from = pods, .translated = true});
     add({.at = hook::input, .of = "answers of pods", .from = pods, .answers = true, .vital = true},
         {s_.pod}, {s_.address});

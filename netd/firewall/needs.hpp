@@ -30,6 +30,7 @@ struct situation {
   std::vector<std::uint16_t> member_ports{}; // likewise on the members
   bool all_members = true;                   // false: rules for others may be right, and stay
   std::vector<carrier_port> carriers{};
+  bool ipvs = false; // it serves the Services
   bool operator==(const situation&) const = default;
 };
 
@@ -47,6 +48,7 @@ struct need {
   bool marked = false;           // only those that the service rules masquerade
   bool vital = false;            // a node cannot serve pods if its first sample is dropped
   bool untracked = false;
+  bool of_ipvs = false;          // only its connections (netd/proxy/ipvs/rules.cpp)
   std::vector<packet> samples{}; // by which a table is judged
 };
 

@@ -29,6 +29,7 @@ std::string nft_words(const table& in, const need& n) {
   out += n.ports.empty() ? "" : n.protocol + " dport { " + ports_of(n) + " } ";
   out += n.answers ? "ct state established,related " : "";
   out += n.translated ? "ct status dnat " : "";
+  out += n.of_ipvs ? "ct label 84 " : "";
   out += n.marked ? "meta mark & 0x4000 != 0 " : "";
   return out + "accept";
 }
@@ -41,6 +42,7 @@ std::string iptables_words(const need& n) {
   out += n.ports.empty() ? "" : "-p " + n.protocol + " -m multiport --dports " + ports_of(n) + ' ';
   out += n.answers ? "-m conntrack --ctstate ESTABLISHED,RELATED " : "";
   out += n.translated ? "-m conntrack --ctstate DNAT " : "";
+  out += n.of_ipvs ? "-m connlabel --label 84 " : "";
   out += n.marked ? "-m mark --mark 0x4000/0x4000 " : "";
   return out + "-j ACCEPT";
 }

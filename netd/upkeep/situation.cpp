@@ -67,7 +67,8 @@ std::vector<firewall::situation> situations_of(const podnet_options& o, fitting&
       .dns_port = around.dns_port,
       .ports = around.ports,
       .member_ports = around.member_ports,
-      .all_members = o.cluster_cidr.empty() || self});
+      .all_members = o.cluster_cidr.empty() || self,
+      .ipvs = around.ipvs});
     add_carriers(s, o, cluster, offered, family == first);
   }
   return out;

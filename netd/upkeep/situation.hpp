@@ -15,6 +15,7 @@ struct surroundings {
   std::vector<std::uint16_t> ports{};        // TCP, of Troupe on this machine
   std::vector<std::uint16_t> member_ports{}; // likewise on the others
   std::uint16_t kubelet_port = 0;            // taken to be the same on all nodes
+  bool ipvs = false;                         // it serves the Services
   bool operator==(const surroundings&) const = default;
 };
 

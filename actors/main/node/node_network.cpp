@@ -35,7 +35,8 @@ result<network::drivers> start_network(const settings::node& with, const names::
   const netd::surroundings fixed{.address = with.address,
                                  .dns_port = dns.server ? dns.server->port() : std::uint16_t{0},
                                  .ports = {with.port},
-                                 .kubelet_port = with.port};
+                                 .kubelet_port = with.port,
+                                 .ipvs = with.proxy == settings::proxy_mode::ipvs};
   auto around = [fixed, masters = std::move(masters), names = dns.follower,
                  own = with.net.dns_address] {
     auto now = fixed;

@@ -97,6 +97,7 @@ TEST_CASE("firewall: both IP families are opened, each once, and left as they we
   situation six{"fd00::/48", "cbr0",       "fd00::2", "fd00:0:0:1::2", "fd99::11", "eth0",
                 "fd99::/64", {"fd99::12"}, 10053,     {10250},         {10250}};
   six.carriers = {{"VXLAN", "udp", 8472}, {"BGP", "tcp", 179, true, {"fd99::1"}}};
+  six.ipvs = true;
   spaces::space here;
   CHECK(spaces::within(here, [&]() -> result<void> {
     using spaces::expect;
@@ -118,6 +119,7 @@ TEST_CASE("firewall: both IP families are opened, each once, and left as they we
     CHECK_RETURN(expect(opens(a_node, 0) && opens(six, 0) && listed() == opened, "once"));
     CHECK_RETURN(expect(opened.find("ip6 daddr fd99::1 tcp dport 179") != std::string::npos,
                         "also to the router"));
+    CHECK_RETURN(expect(opened.find("ct label 84 accept") != std::string::npos, "and for IPVS"));
     CHECK_RETURN(remove_rules());
     return expect(listed() == before, "all is as before");
   }));
