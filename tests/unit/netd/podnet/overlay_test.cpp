@@ -1,6 +1,7 @@
 // Pod networks with real packets: n1 and n2 on one segment, n3 behind a router.
 #include "config/base/effort.hpp"
 #include "netd/podnet/vxlan.hpp"
+#include "netd/proxy/modes.hpp"
 #include "netd/upkeep/removal.hpp"
 #include "tests/unit/netd/podnet/site.hpp"
 
@@ -96,6 +97,54 @@ TEST_CASE("overlay: one link needs none; a far node gets VXLAN, also from pods t
   CHECK_FALSE(has_vxlan_device(n1));
   CHECK(run_in(n2.ns, "nft list ruleset").empty());
   CHECK(old.carries());
+}
+
+TEST_CASE(
+  "overlay: a Service leads to a far pod from a pod, the node and outside, in both families") {
+  if (!can_run_sites())
+    return;
+  site s{{ip_family::v4, ip_family::v6}, {ip_family::v4, ip_family::v6}};
+  auto& n1 = s.machine(1);
+  const auto before = n1.state();
+  n1.start();
+  auto& n2 = s.join(2);
+  REQUIRE(s.check_until([&] { return std::filesystem::exists(n2.options.cni_file); }));
+  auto& a = n1.new_pod();
+  auto& b = n2.new_pod();
+  const std::vector<std::string> services{"10.200.0.20", "fd00:96::20"};
+  proxy_choice choice{.data_dir = n1.data.path};
+  std::vector<service_route> routes;
+  for (std::size_t i = 0; i < 2; ++i) {
+    const auto family = s.of_pods[i];
+    choice.families.push_back({.cluster_cidr = pod_ranges(n1.options)[i],
+                               .service_cidr = i == 0 ? "10.200.0.0/16" : "fd00:96::/112",
+                               .family = family});
+    routes.push_back(
+      {.name = "default/web:",
+       .ways = {{.address = services[i], .port = 80, .endpoints = {{b.addresses[i], 8080}}},
+                {.port = 30080, .endpoints = {{b.addresses[i], 8080}}, .masquerade = true}},
+       .family = family});
+  }
+  route_changes all;
+  all.services["default/web"] = std::make_shared<const std::vector<service_route>>(routes);
+  const inside there{n1.ns};
+  for (const auto kind : {proxy_kind::nftables, proxy_kind::iptables}) {
+    choice.kind = kind;
+    REQUIRE(open_proxy(choice).value()->apply(all).has_value());
+    for (std::size_t i = 0; i < 2; ++i) {
+      auto seen = [&](const space& from, const std::string& at, std::uint16_t port) {
+        const connection c{from, b.ns, at, port};
+        return c.carries() ? c.source() : "";
+      };
+      const auto gateway = gateway_of(subnets_of(n1.options, n1.record)[i]);
+      CHECK(seen(a.ns, services[i], 80) == a.addresses[i]);
+      CHECK(seen(n1.ns, services[i], 80) == gateway);
+      CHECK(seen(s.router, addresses_of(n1.record)[i], 30080) == gateway);
+    }
+  }
+  n1.stop();
+  CHECK(remove_network(n1.options).has_value());
+  CHECK(n1.state() == before);
 }
 
 TEST_CASE("overlay: only a peer's device gets packets in, and what is removed comes back") {
