@@ -16,21 +16,23 @@ namespace troupe::netd {
 namespace {
 
 /// iptables makes its table when it is first used, and leaves it.
-result<void> remove_nat_if_bare(const std::string& family) {
-  auto listed = host::output_of({"nft", "list", "table", family, "nat"});
+result<void> remove_if_bare(const std::string& table) {
+  auto listed = host::output_of({"nft", "list table " + table});
   if (!listed)
     return {};
   std::istringstream lines{*listed};
   for (std::string line; std::getline(lines >> std::ws, line);) {
     auto of_iptables = line.starts_with("chain P") || line == "chain OUTPUT {"
-                       || line == "chain INPUT {" || line.ends_with("policy accept;");
+                       || line == "chain INPUT {" || line == "chain FORWARD {"
+                       || line.ends_with("policy accept;");
     if (!of_iptables && line != "}" && !line.starts_with("table "))
       return {};
   }
-  CHECK_RETURN(host::output_of({"nft", "delete", "table", family, "nat"}));
+  CHECK_RETURN(host::output_of({"nft", "delete table " + table}));
   return {};
 }
 
+/// Last of all rules: also the tables that they leave bare.
 result<void> remove_host_ports() {
   for (const auto family : {ip_family::v4, ip_family::v6}) {
     auto saved = host::output_of({iptables_of(family) + "-save", "-t", "nat"});
@@ -38,8 +40,9 @@ result<void> remove_host_ports() {
       CHECK_RETURN(
         host::output_of({iptables_of(family) + "-restore", "--noflush", "--wait=5"}, script));
   }
-  CHECK_RETURN(remove_nat_if_bare("ip"));
-  return remove_nat_if_bare("ip6");
+  for (const char* table : {"ip nat", "ip6 nat", "ip filter", "ip6 filter"})
+    CHECK_RETURN(remove_if_bare(table));
+  return {};
 }
 
 /// Also those of ranges that the settings no longer name.
