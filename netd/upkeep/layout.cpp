@@ -68,10 +68,12 @@ layout::layout(const podnet_options& o, const node_networks& nodes, const machin
       routes_.emplace_back(*to, r);
   std::ranges::stable_sort(routes_, std::greater{}, [](const auto& r) { return r.first.bits; });
   find_uplink();
-  const auto networks = list_networks(nodes, machine);
+  auto networks = list_networks(nodes, machine);
   for (const auto& range : pods_)
     std::ranges::move(meeting(networks, range), std::back_inserter(among_pods_));
   fit_pods(nodes);
+  for (const auto& [block, count] : far_among_services_) // any address that a Node names: no ceding
+    networks.push_back({block, "the nodes in " + block.cidr(), true});
   for (const auto& range : services_)
     fit_services(range, meeting(networks, range));
 }
@@ -139,6 +141,8 @@ std::vector<network> layout::list_networks(const node_networks& nodes,
     for (const auto& address : addresses_of(n))
       if (is_neighbour(address))
         neighbours.insert(address);
+      else
+        count_far(address, 1);
     for (const auto& leg : legs_of(o_, n))
       if (const auto* route = neighbours.contains(leg.address) ? nullptr : route_for_pods(leg))
         ++for_pods_[route];
@@ -166,6 +170,16 @@ std::vector<network> layout::list_networks(const node_networks& nodes,
   return all;
 }
 
+/// By blocks, since a whole site may lie in the Service range: its nodes then cost few rules, and
+/// most come and go without a change. False: the block has got its first node, or lost its last.
+bool layout::count_far(const std::string& address, int by) {
+  const auto at = ip_range::parse_address(address);
+  if (!at || !lies_within(services_, *at))
+    return true;
+  const auto block = range_of(address + '/' + std::to_string(at->bits - 8));
+  return (far_among_services_[block] += by) > (by > 0 ? 1 : 0);
+}
+
 bool layout::follow(const pod_leg& leg, int by) {
   if (takes(leg.subnet))
     return false;
@@ -176,9 +190,9 @@ bool layout::follow(const pod_leg& leg, int by) {
 bool layout::follow(const node_network& n, int by) {
   auto matters = [&](const std::string& address) {
     const auto at = range_of(address);
-    return is_neighbour(address)
-           && (pod_routers_.contains(address) || lies_within(pods_, at)
-               || lies_within(services_, at));
+    if (!is_neighbour(address))
+      return !count_far(address, by);
+    return pod_routers_.contains(address) || lies_within(pods_, at) || lies_within(services_, at);
   };
   return std::ranges::none_of(addresses_of(n), matters)
          && std::ranges::all_of(legs_of(o_, n),
@@ -191,7 +205,7 @@ void layout::fit_services(const ip_range& services, const std::vector<network>& 
   for (const auto& n : met) {
     auto within = services.holds(n.range);
     spared.push_back(within ? n.range : services);
-    if (within && n.range != services && !n.is_name_server) // which may be a Service
+    if (within && n.range != services && !n.may_hold_services)
       ceded.push_back(n.range);
   }
   std::ranges::move(merged(spared), std::back_inserter(out.spared));

@@ -38,8 +38,8 @@ class layout {
 public:
   struct network {
     ip_range range;
-    std::string text; // for people
-    bool is_name_server = false;
+    std::string text;               // for people
+    bool may_hold_services = false; // so the machine goes on reaching the Services there
   };
 
   /// Takes time by all nodes. The options must outlive it.
@@ -67,6 +67,7 @@ private:
   void find_uplink();
   std::vector<network> list_networks(const node_networks& nodes, const machine_networks& machine);
   bool follow(const pod_leg& leg, int by);
+  bool count_far(const std::string& address, int by);
   void fit_pods(const node_networks& nodes);
   void fit_services(const ip_range& services, const std::vector<network>& met);
 
@@ -78,6 +79,7 @@ private:
   std::vector<std::pair<ip_range, host::listed_route>> routes_; // the narrowest first
   std::map<const host::listed_route*, int> for_pods_; // of how many nodes: see route_for_pods
   std::set<std::string> pod_routers_;                 // gateways of routes within the pod range
+  std::map<ip_range, int> far_among_services_;        // nodes, by their block of 256 addresses
   std::vector<network> among_pods_;                   // networks that overlap the pod range
 };
 

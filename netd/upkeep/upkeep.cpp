@@ -56,8 +56,12 @@ public:
     std::lock_guard guard{u_->lock_};
     u_->situation_changed_ |= u_->fitting_.put(changes);
     u_->has_nodes_ = true;
+    const auto spared = u_->spared_;
     CHECK_RETURN(u_->survey());
-    return u_->apply_pods();
+    auto done = u_->apply_pods();
+    if (u_->has_rules_ && u_->spared_ != spared) // else a node there is refused for a while
+      keep_first(done, u_->of_.rules->apply({}));
+    return done;
   }
   result<void> close() override {
     std::lock_guard guard{u_->lock_};
@@ -103,7 +107,7 @@ result<void> upkeep::survey() {
   }
   if (of_.rules) {
     const auto here = fitting_.now();
-    of_.rules->spare(here.spared, here.ceded);
+    of_.rules->spare(spared_ = here.spared, here.ceded);
   }
   return {};
 }

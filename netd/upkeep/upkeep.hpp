@@ -66,6 +66,7 @@ private:
   bool has_nodes_ = false; // the Nodes are known
   bool has_rules_ = false; // the Services are
   surroundings around_;
+  std::vector<std::string> spared_; // as the rules were last told
   std::set<std::string> repairs_;
   bool made_bridge_ = false;
   bool shows_gateway_ = false;

@@ -79,10 +79,9 @@ void add_refusals(frame_text& to, const proxy_options& o) {
   to.chain("refusal", {"meta l4proto tcp reject with tcp reset",
                        "meta l4proto != " + d.icmp + " reject", "drop"});
   to.chain("no_service",
-           {"ct direction reply return", // to a client whose own address is in the Service range
-            o.family == ip_family::v6
-              ? "icmpv6 type { nd-router-advert, nd-neighbor-solicit, nd-neighbor-advert } return"
-              : "",
+           // A client or a node may have an address in the Service range. Neighbour discovery and
+           // overlays are not tracked.
+           {"ct state { established, related, untracked } return",
             for_ranges(o.spared, d.destination, " return"),
             "ct state invalid drop", // a reset would end the connection that it strayed from
             "goto refusal"});

@@ -85,14 +85,9 @@ private:
       return [](const sight& s) { return s.translated() ? "dnat" : ""; };
     if (in_.take("ct direction"))
       return [](const sight&) { return "original"; };
-    auto if_soliciting = [](const char* then, const char* otherwise) {
-      return
-        [=](const sight& s) { return s.sent.over == transport::solicitation ? then : otherwise; };
-    };
     if (in_.take("ct state"))
-      return if_soliciting("untracked", "new");
-    if (ip_ == "ip6" && in_.take("icmpv6 type"))
-      return if_soliciting("nd-neighbor-solicit", "");
+      return
+        [](const sight& s) { return s.sent.over == transport::solicitation ? "untracked" : "new"; };
     if (in_.take("meta mark &"))
       return [mask = in_.number()](const sight& s) { return std::to_string(s.now.mark & mask); };
     if (in_.take("meta mark"))

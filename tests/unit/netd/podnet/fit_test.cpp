@@ -100,6 +100,16 @@ TEST_CASE("fit: name servers stay the machine's") {
   CHECK(f.plan.routes.empty());
 }
 
+TEST_CASE("fit: far nodes in the Service range are spared by blocks, and take no Service away") {
+  cluster_at c{{"192.0.2.11", "10.100.7.5", "10.100.7.200", "10.96.0.1", "172.16.0.5"}};
+  c.gateways_answer = true;
+  const auto f = c.of("n1");
+  CHECK(summary(f) == "ServiceRangeCollision");
+  CHECK(f.findings.at(0).found.find("the nodes in 10.100.7.0/24") != std::string::npos);
+  CHECK(f.spared == texts{"10.96.0.0/24", "10.100.7.0/24"});
+  CHECK(f.ceded.empty());
+}
+
 TEST_CASE("fit: who serves pods when nodes cannot reach each other") {
   auto verdicts = [](const cluster_at& c) {
     texts out;
@@ -249,7 +259,7 @@ TEST_CASE("fit: following nodes and probes one by one gives what looking at all 
                                      {"10.244.0.0/16", "192.0.2.1", "eth0"},
                                      {"10.0.0.0/8", "", "eth0"}};
   const texts addresses{"192.0.2.10", "192.0.2.11", "192.0.2.12", "172.16.0.5", "172.16.0.6",
-                        "172.16.0.7", "172.17.0.5", "10.100.0.5", "10.244.5.5"};
+                        "172.16.0.7", "172.17.0.5", "10.100.0.5", "10.100.0.6", "10.244.5.5"};
   for (int round = 0; round < 60; ++round) {
     auto some = odd;
     std::erase_if(some, [&](const auto&) { return random.chance(3, 4); });
