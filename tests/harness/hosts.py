@@ -1,10 +1,12 @@
 """A network namespace for each test or shared cluster, as tests/e2e/in-own-host gives one to a script.
 
 Namespaces belong to the calling thread. Threads and processes that it starts afterwards inherit them."""
+import contextlib
 import ctypes
 import functools
 import os
 import subprocess
+from collections.abc import Iterator
 
 from cluster import ROOT
 
@@ -31,6 +33,17 @@ def leave_host() -> None:
         _check(_libc.setns(_machine_network(), CLONE_NEWNET))
         if os.path.exists(RESOLVER) and os.path.samefile(RESOLVER, NO_SERVERS):
             subprocess.run(["umount", RESOLVER], check=True)
+
+
+@contextlib.contextmanager
+def network_of(descriptor: int) -> Iterator[None]:
+    """Meanwhile this thread is in the network namespace that the descriptor names."""
+    with open("/proc/thread-self/ns/net", "rb") as own:
+        _check(_libc.setns(descriptor, CLONE_NEWNET))
+        try:
+            yield
+        finally:
+            _check(_libc.setns(own.fileno(), CLONE_NEWNET))
 
 
 @functools.cache

@@ -21,6 +21,8 @@ import pytest
 from cluster import ROOT, TROUPE
 from released import build_released
 
+from .hosts import enter_new_host, leave_host
+
 RELEASED = "7f46e51"
 KEPT = Path(ROOT, "build/packages")
 
@@ -48,6 +50,20 @@ def released_program() -> str:
     if not program:
         pytest.skip(f"this clone lacks commit {RELEASED}")
     return program
+
+
+def kubernetes_programs() -> str:
+    """The folder that KUBE_BIN names, or else one into which they are installed once. Call it before the test has a
+    network of its own making: it may get a new one."""
+    if folder := os.environ.get("KUBE_BIN"):
+        return folder
+    leave_host()
+    installed = subprocess.run([f"{ROOT}/scripts/install-kubernetes"], capture_output=True, text=True)
+    enter_new_host()
+    if installed.returncode == 3:
+        pytest.skip(installed.stderr.strip().splitlines()[-1])
+    assert installed.returncode == 0, installed.stderr
+    return installed.stdout.strip()
 
 
 def released_package(program: str) -> Path:

@@ -202,11 +202,11 @@ class Machine:
         printed = shlex.split(line)
         return self.start(role, *printed[printed.index(role) + 1:], *words)
 
-    def load_images(self) -> None:
-        """busybox:1.35, hello:1 and hello:2, once its node runs."""
+    def load_images(self, archives: str = "*.tar") -> None:
+        """busybox:1.35, hello:1 and hello:2, or some of them, once its node runs."""
         socket = "/run/troupe/containerd/containerd.sock"
         until(self.path(socket).exists, PATIENCE, f"the containerd of {self.name}")
-        for archive in Path(_images()).glob("*.tar"):
+        for archive in Path(_images()).glob(archives):
             shutil.copy(archive, self.path("/tmp/image.tar"))
             self.run("ctr", "--address", socket, "-n", "k8s.io", "images", "import", "/tmp/image.tar")
 

@@ -15,10 +15,6 @@ SETTINGS = ("ip_forward", "conf/all/rp_filter")
 
 def traces(machine: Machine) -> set[str]:
     """Its files, control groups, mounts, links, addresses, routes, rules, kernel settings and processes: a line each."""
-    def of_network(*command: str) -> list[str]:
-        return subprocess.run(["nsenter", "-t", str(machine.pid), "-n", *command], check=True, capture_output=True,
-                              text=True).stdout.splitlines()
-
     written = [f"/{path.relative_to(machine.dir / 'upper')}" for path in (machine.dir / "upper").rglob("*")]
     # The overlay copies a directory up when something is written into it, and marks one that is removed.
     files = [path for path in written if not os.path.isdir(machine.root + path)
@@ -28,15 +24,31 @@ def traces(machine: Machine) -> set[str]:
         "file": files,
         "group": machine.run("find", "/sys/fs/cgroup", "-type", "d").splitlines(),
         "mount": [line.split()[4] for line in Path(f"/proc/{machine.pid}/mountinfo").read_text().splitlines()],
-        "link": [re.split("[:@]", line)[1].strip() for line in of_network("ip", "-o", "link")],
-        "address": [" ".join(line.split()[1:4]) for line in of_network("ip", "-o", "-4", "address")],
-        "route": of_network("ip", "-4", "route", "show", "table", "all") + of_network("ip", "rule"),
-        "rule": [line.strip() for line in of_network("nft", "--stateless", "list", "ruleset")],
-        "setting": of_network("grep", "", *(f"/proc/sys/net/ipv4/{name}" for name in SETTINGS)),
         "process": [f"{comm.parent.name} {name}" for comm in machine.path("/proc").glob("[0-9]*/comm")
                     if (name := _text(comm))],
     }
-    return {line for kind, all in seen.items() for one in all if not OWN.match(line := f"{kind} {one}")}
+    return network_traces(f"/proc/{machine.pid}/ns/net") | {
+        line for kind, all in seen.items() for one in all if not OWN.match(line := f"{kind} {one}")}
+
+
+def network_traces(namespace: str) -> set[str]:
+    """Those of a network namespace. What IPv6 gives each link by itself is left out."""
+    def lines(*command: str) -> list[str]:
+        done = subprocess.run(["nsenter", f"--net={namespace}", *command], check=True, capture_output=True, text=True)
+        return [line.strip() for line in done.stdout.splitlines() if not re.search("fe80:|ff00::", line)]
+
+    def of_both(*words: str) -> list[str]:
+        return lines("ip", "-4", *words) + (lines("ip", "-6", *words) if os.path.exists("/proc/net/if_inet6") else [])
+
+    seen = {
+        "link": [re.split("[:@]", line)[1].strip() for line in lines("ip", "-o", "link")],
+        "address": [" ".join(line.split()[1:4]) for line in of_both("-o", "address")],
+        "route": of_both("route", "show", "table", "all") + of_both("rule"),
+        "rule": lines("nft", "--stateless", "list", "ruleset"),
+        "virtual server": lines("sh", "-c", "[ ! -e /proc/net/ip_vs ] || tail -n +4 /proc/net/ip_vs"),
+        "setting": lines("grep", "", *(f"/proc/sys/net/ipv4/{name}" for name in SETTINGS)),
+    }
+    return {f"{kind} {one}" for kind, all in seen.items() for one in all}
 
 
 def _text(file: Path) -> str:

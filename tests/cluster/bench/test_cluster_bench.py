@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.harness import ROOT, TROUPE, until
+from tests.harness import TROUPE, until
+from tests.harness.packages import kubernetes_programs
 
 # The operations that each case wants at a scale of 0.004; get_pods runs for a time.
 CASES = {"rest": 0, "failover": 1, "create_pod": 2, "create_pods": 40, "memory_pods": 0, "get_pods": None,
@@ -110,13 +111,7 @@ def test_an_unfit_peer_is_named_with_the_fix(data, tmp_path, missing, etcd, mess
 @pytest.mark.alone
 @pytest.mark.timeout(1800)
 def test_every_case_is_measured_beside_kubernetes(data):
-    folder = os.environ.get("KUBE_BIN")
-    if not folder:
-        installed = subprocess.run([f"{ROOT}/scripts/install-kubernetes"], capture_output=True, text=True)
-        if installed.returncode == 3:
-            pytest.skip(installed.stderr.strip().splitlines()[-1])
-        assert installed.returncode == 0, installed.stderr
-        folder = installed.stdout.strip()
+    folder = kubernetes_programs()
     done = bench(data, "cluster", "--peer", "kubernetes", *TINY, "--limit", "120", "-o", "json", KUBE_BIN=folder)
     print(done.stderr, done.stdout)
     rows = rows_of(done)

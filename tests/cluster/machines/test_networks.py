@@ -88,6 +88,16 @@ def test_a_node_behind_a_router_that_blocks_vxlan_is_not_ready_and_the_others_ar
 
 
 @pytest.mark.long
+@pytest.mark.parametrize("proxy", ["nftables", "iptables"])
+def test_a_far_node_in_the_service_range_is_reached(site, proxy):
+    web = Web(site.machine("n1"), site.machine("far", lan="10.100.0.0/24"),
+              words=(*QUICK, "--set", f"proxyMode={proxy}"))
+    assert "the nodes in 10.100.0.0/24" in web.problem(web.master, "ServiceRangeCollision")
+    web.wait_working()
+    assert web.master.kubectl("exec", "web-far", "--", "hostname") == "web-far"
+
+
+@pytest.mark.long
 def test_resolv_conf_is_followed(site):
     node = site.machine("n1")
     site.switch("10.100.0.0/24")
