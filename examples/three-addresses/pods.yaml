@@ -1,12 +1,8 @@
 # Two pods on different nodes, a pod in the network of the server's node, and a Service for the server.
 # Asked at /cgi-bin/who, a pod says its name and the address that the question came from.
 apiVersion: v1
-kind: Namespace
-metadata: {name: three-addresses}
----
-apiVersion: v1
 kind: ConfigMap
-metadata: {name: who, namespace: three-addresses}
+metadata: {name: who}
 data:
   who: |
     #!/bin/sh
@@ -15,7 +11,7 @@ data:
 ---
 apiVersion: v1
 kind: Pod
-metadata: {name: server, namespace: three-addresses, labels: {app: server}}
+metadata: {name: server, labels: {app: server}}
 spec:
   terminationGracePeriodSeconds: 0
   containers:
@@ -29,7 +25,7 @@ spec:
 ---
 apiVersion: v1
 kind: Pod
-metadata: {name: node, namespace: three-addresses}
+metadata: {name: node}
 spec:
   hostNetwork: true
   terminationGracePeriodSeconds: 0
@@ -48,7 +44,7 @@ spec:
 ---
 apiVersion: v1
 kind: Pod
-metadata: {name: client, namespace: three-addresses}
+metadata: {name: client}
 spec:
   terminationGracePeriodSeconds: 0
   affinity:
@@ -62,7 +58,7 @@ spec:
 ---
 apiVersion: v1
 kind: Service
-metadata: {name: server, namespace: three-addresses}
+metadata: {name: server}
 spec:
   type: NodePort
   selector: {app: server}
