@@ -25,6 +25,7 @@ struct guard_chains {
   std::string forward;
   std::string output;
   std::string postrouting;
+  std::string sources;
 
   static void add(std::string& to, std::initializer_list<std::string_view> words) {
     for (const auto word : words)
@@ -57,6 +58,9 @@ struct guard_chains {
     add(input, {its, " drop"});
     for (const auto& pods : f.pod_ranges) // a pod that forges a node's address
       add(forward, {its, " iifname ", bridge, ip_word(pods), " saddr != ", pods, " drop"});
+    // The answer to any other address would go past the overlay, with a pod's as its source.
+    for (const auto& pods : f.pod_ranges)
+      add(sources, {"oifname ", device, ip_word(pods), " saddr != ", pods, " masquerade"});
     for (const char* side : {"iifname ", "oifname "})
       add(forward, {side, device, " tcp flags & syn == syn tcp option maxseg size set rt mtu"});
     if (vxlan)
@@ -85,6 +89,8 @@ std::string guard_script(const guard_frame& frame) {
   chain("forward", "-10", all.forward);
   chain("output", "-310", all.output);
   chain("postrouting", "310", all.postrouting); // after masquerading
+  // After the service proxy, which may give the packet a pod's address.
+  out += "chain sources {\ntype nat hook postrouting priority 120;\n" + all.sources + "}\n";
   return out + "}\n";
 }
 

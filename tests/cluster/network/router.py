@@ -14,15 +14,16 @@ class Router:
         self._bird: subprocess.Popen[bytes] | None = None
         self._routes = False
 
-    def carry(self, *modes: Mode) -> None:
-        """Those modes work from now on, and no other does."""
+    def carry(self, *modes: Mode, any_source: bool = False) -> None:
+        """Those modes work from now on, and no other does. Unless `any_source`, it drops what has a pod's address as
+        its source and needs none, as clouds do. That ends the connections that nodes made to pods by routes."""
         carriers = {mode.carrier for mode in modes}
         self._route("routes" in carriers)
         self._speak("bgp" in carriers)
         rules = [f"udp dport {port} drop" for name, port in (("vxlan", 8472), ("udp", 8285)) if name not in carriers]
         if not carriers & {"routes", "bgp"}:
             rules += [f'iifname "lan{n}" oifname "lan{n}" accept' for n in range(2) if any(m.direct for m in modes)]
-            rules += [f"ip saddr {PODS} drop", f"ip daddr {PODS} drop"]
+            rules += [f"ip daddr {PODS} drop", *([] if any_source else [f"ip saddr {PODS} drop"])]
         subprocess.run(["nft", "-f", "-"], check=True, text=True, input="\n".join([
             "add table ip router", "add chain ip router pass { type filter hook forward priority 0; }",
             "flush chain ip router pass", *(f"add rule ip router pass {rule}" for rule in rules), ""]))

@@ -213,12 +213,13 @@ class Stage:
         """One node after the other, as docs/networks.md and docs/proxies.md say."""
         ends_connections = self.mode.proxy in ("ipvs", "userspace") and mode.proxy != self.mode.proxy
         with self.connections(to_services=not ends_connections):
-            self.router.carry(self.mode, mode)
+            self.router.carry(self.mode, mode, any_source=True)
             for node in self.nodes.values():
                 self.restart(node, *mode.words(node))
             self.mode = mode
             self.settle()
-            self.router.carry(mode)
+            self.router.carry(mode, any_source=True)
+        self.router.carry(mode)
 
     def start_kube_proxy(self, program: str, its_mode: str) -> None:
         """Beside the nodes' own proxies. It changes no setting of the kernel that the machines share."""

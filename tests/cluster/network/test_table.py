@@ -98,7 +98,7 @@ def test_an_upgrade_keeps_connections_and_routers_until_they_are_gone(site):
             add_services(stage)
             assert not failed_rows(stage)  # the router passes no VXLAN
             stage.mode = Mode()
-            stage.router.carry(stage.mode)
+            stage.router.carry(stage.mode, any_source=True)
             stage.settle()
             assert not failed_rows(stage)  # with pods whose MTU is too large for it
         assert [pod["status"]["containerStatuses"] for pod in stage.master.get("pods")["items"]] == pods
