@@ -1,5 +1,7 @@
 #include "netd/proxy/iptables/rules.hpp"
 
+#include "netd/proxy/holder.hpp"
+
 #include <algorithm>
 #include <cctype>
 
@@ -59,7 +61,8 @@ void rules::settle(const position& at) {
   const auto& [door, address, over, port] = at;
   const place where{address, over, port};
   auto& e = entrances_.at(at);
-  const auto& [to, sticky_seconds, name] = e.wanted.empty() ? nobody : e.wanted.begin()->second;
+  const auto& [to, sticky_seconds, name] =
+    e.wanted.empty() ? nobody : holder_among(e.wanted)->second;
   const auto change = to.endpoints.since(e.served);
   e.served = to.endpoints;
   count_endpoints(change.added, 1);

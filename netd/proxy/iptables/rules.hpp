@@ -9,7 +9,7 @@
 
 namespace troupe::netd::iptables {
 
-/// For a moment several Services may want one way: the first by name has it.
+/// Several Services may want one way: see netd/proxy/holder.hpp.
 class rules {
 public:
   explicit rules(const proxy_options& o);

@@ -1,5 +1,7 @@
 #include "netd/proxy/nftables/elements.hpp"
 
+#include "netd/proxy/holder.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cstdio>
@@ -141,7 +143,7 @@ void nft_elements::fill_slots(const std::string& key, entrance& e, const endpoin
 
 void nft_elements::offer(const std::string& key, entrance& e) {
   if (!e.wanted.empty()) {
-    auto& [service, w] = *e.wanted.begin();
+    auto& [service, w] = *holder_among(e.wanted);
     w.turn = detour_->serve({service, key, w.to, w.over, w.sticky_seconds});
   } else if (e.served) {
     auto ended = e.served->to;
@@ -155,10 +157,7 @@ void nft_elements::settle(const position& at) {
   const auto& key = at.second;
   if (detour_ != nullptr)
     offer(key, e);
-  const wish* next = nullptr;
-  for (const auto& [service, w] : e.wanted)
-    if (next == nullptr || (next->to.endpoints.empty() && !w.to.endpoints.empty()))
-      next = &w;
+  const wish* next = e.wanted.empty() ? nullptr : &holder_among(e.wanted)->second;
   if (e.served) {
     hold_verdict(key, *e.served, -1);
     if (next == nullptr || (next->sticky_seconds == 0) != (e.served->sticky_seconds == 0)

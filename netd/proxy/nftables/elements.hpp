@@ -18,8 +18,7 @@ std::uint32_t affinity_number(const endpoint& e);
 /// goes, or else the last one does. So one endpoint's change is a few elements at any size.
 ///
 /// Several Services may want one element (a shared endpoint's hairpin): it stays as long as one
-/// does. They may want one way (an address that changes hands, a stand-in): of those with
-/// endpoints, or else of all, the first by name has it.
+/// does. They may want one way: see netd/proxy/holder.hpp.
 class nft_elements {
 public:
   using maps = std::map<std::string, std::map<std::string, std::string>>; // "" as a set's value

@@ -100,6 +100,31 @@ result<void> check_affinity_at(bench& b, const way& at, random_source& random) {
 
 } // namespace
 
+result<void> check_rivals(const subject_maker& make, const trial& how) {
+  random_source random{how.seed};
+  bench b{make, how};
+  CHECK_RETURN(b.start());
+  auto p = any_sender(how.family, origin::pod_here, random);
+  p.to = {as(how.family, "10.96.0.20"), 80};
+  const auto set = [&](unsigned rival, unsigned serving) -> result<void> {
+    const auto name = "default/rival" + std::to_string(rival);
+    way w{p.to.ip, p.to.port, {}};
+    if ((serving >> rival & 1U) != 0)
+      w.endpoints.insert(numbered_endpoint(how.family, rival));
+    CHECK_RETURN(b.set({name, protocol::tcp, 0, {w}, {}, how.family}));
+    return b.check(p, "after a change of " + name);
+  };
+  for (unsigned serving = 0; serving < 8; ++serving) { // a bit for each
+    for (unsigned rival = 0; rival < 3; ++rival)
+      CHECK_RETURN(set(rival, serving));
+    for (unsigned rival = 0; rival < 3; ++rival) {
+      CHECK_RETURN(set(rival, ~serving));
+      CHECK_RETURN(set(rival, serving));
+    }
+  }
+  return {};
+}
+
 result<void> check_fates(const subject_maker& make, const trial& how) {
   random_source random{how.seed};
   bench b{make, how};

@@ -44,6 +44,9 @@ result<void> check_fates(const subject_maker& make, const trial& how);
 /// evenly again once that has gone or the time is over.
 result<void> check_affinity(const subject_maker& make, const trial& how);
 
+/// Three Services want one way, and gain and lose their endpoints in every order.
+result<void> check_rivals(const subject_maker& make, const trial& how);
+
 struct costs {
   std::size_t written = 0; // the most rules and elements for one endpoint that comes or goes
   std::size_t visited = 0; // the most rules that a packet comes to

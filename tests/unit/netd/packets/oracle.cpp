@@ -3,15 +3,17 @@
 namespace troupe::netd::packets {
 namespace {
 
-/// Of Services that want the same way, the first by name has it.
+/// Of Services that want the same way, the first with endpoints has it, or else the first.
 const way* way_at(const orders& given, const packet& p, const std::string& address, bool outer) {
+  const way* out = nullptr;
   for (const auto& [name, routes] : given.services)
     for (const auto& r : routes)
       for (const auto& w : r.ways)
         if (static_cast<transport>(r.over) == p.over && w.address == address && w.port == p.to.port
-            && w.for_outside == outer)
-          return &w;
-  return nullptr;
+            && w.for_outside == outer
+            && (out == nullptr || (out->endpoints.empty() && !w.endpoints.empty())))
+          out = &w;
+  return out;
 }
 
 /// Those that the packet may take, the strongest first.

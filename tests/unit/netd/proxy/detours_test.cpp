@@ -176,10 +176,14 @@ TEST_CASE("packets: with ipvs and userspace they go where the routes say, after 
     CHECK(said(check_affinity(by_ipvs, how)) == "");
     all.clear();
     CHECK(said(check_fates(by_ipvs, how)) == "");
+    all.clear();
+    CHECK(said(check_rivals(by_ipvs, how)) == "");
     how.oracle = without_masquerade;
-    CHECK(said(check_fates(
-            [](const proxy_options& o) { return std::make_unique<userspace_subject>(o); }, how))
-          == "");
+    const subject_maker by_proxy = [](const proxy_options& o) {
+      return std::make_unique<userspace_subject>(o);
+    };
+    CHECK(said(check_fates(by_proxy, how)) == "");
+    CHECK(said(check_rivals(by_proxy, how)) == "");
   }
 }
 

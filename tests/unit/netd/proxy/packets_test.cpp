@@ -100,6 +100,13 @@ TEST_CASE("packets: after any changes they go where the routes say, evenly and w
   }
 }
 
+TEST_CASE("packets: of Services that want one way, the first with endpoints has it") {
+  for (const auto& make : {maker_of<nftables_subject>(), maker_of<iptables_subject>()}) {
+    const auto done = check_rivals(make, {});
+    CHECK((done ? "" : done.error().message) == "");
+  }
+}
+
 TEST_CASE("packets: a change writes little, and a packet passes few rules, at any size") {
   auto costs_of = [](const subject_maker& make, ip_family family, std::size_t services,
                      std::size_t endpoints) {
