@@ -3,10 +3,10 @@ troupe_module(netd_iptables
           iptables/driver.cpp
   USES netd_model netd_host config_pki)
 troupe_module(netd_proxy
-  SOURCES nftables/rules.cpp nftables/elements.cpp nftables/table.cpp nftables/listing.cpp health.cpp
-          second_chance.cpp service_proxy.cpp modes.cpp
+  SOURCES nftables/rules.cpp nftables/elements.cpp nftables/table.cpp nftables/listing.cpp
+          nftables/frame_reader.cpp health.cpp second_chance.cpp service_proxy.cpp modes.cpp
           ipvs/rules.cpp ipvs/director.cpp userspace/rules.cpp userspace/keeper.cpp
-  USES netd_model netd_host netd_iptables netd_ipvs netd_userspace
+  USES netd_model netd_host netd_delivery netd_iptables netd_ipvs netd_userspace
   LINKS PkgConfig::NFTABLES)
 
 troupe_module(netd_ipvs SOURCES ipvs/servers.cpp ipvs/messages.cpp ipvs/kernel.cpp

@@ -42,9 +42,9 @@ std::map<std::string, std::string> read_elements(std::string_view list) {
 
 } // namespace
 
-listed_table read_listing(std::string_view text) {
+listed_elements read_listing(std::string_view text) {
   constexpr std::string_view opening = "elements = {";
-  listed_table out;
+  listed_elements out;
   std::string_view within;
   bool filled_by_packets = false;
   while (!text.empty()) {
@@ -54,7 +54,7 @@ listed_table read_listing(std::string_view text) {
       auto list = take(text, '}');
       take(text, '\n');
       if (!filled_by_packets)
-        out.elements.emplace(within, read_elements(list));
+        out.emplace(within, read_elements(list));
       continue;
     }
     take(text, '\n');
@@ -63,8 +63,6 @@ listed_table read_listing(std::string_view text) {
       filled_by_packets = false;
     }
     filled_by_packets = filled_by_packets || trim(line).starts_with("flags dynamic");
-    line = line.substr(0, line.find('#')); // newer ones say how many elements there are
-    out.frame.append(line.substr(0, line.find_last_not_of(blanks) + 1)).push_back('\n');
   }
   return out;
 }

@@ -1,4 +1,4 @@
-// What `nft list table` says, read back. Pure.
+// The elements in what `nft list` says. Pure.
 #pragma once
 
 #include <map>
@@ -7,11 +7,8 @@
 
 namespace troupe::netd {
 
-struct listed_table {
-  std::string frame; // chains, maps and sets without their elements: as a terse listing has them
-  /// Map or set -> key -> value ("" in a set). Without those that packets fill.
-  std::map<std::string, std::map<std::string, std::string>> elements;
-};
-listed_table read_listing(std::string_view text);
+/// Map or set -> key -> value ("" in a set). Without those that packets fill.
+using listed_elements = std::map<std::string, std::map<std::string, std::string>>;
+listed_elements read_listing(std::string_view text);
 
 } // namespace troupe::netd

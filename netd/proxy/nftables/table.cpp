@@ -43,16 +43,15 @@ result<void> nft_table::change(const std::string& script) {
   return {};
 }
 
-result<void> nft_table::remember_frame() {
-  auto table = ' ' + table_of(options_);
-  nft_ctx_output_set_flags(context_.get(), NFT_CTX_OUTPUT_TERSE);
-  auto frame = run("list table" + table + "\n");
-  nft_ctx_output_set_flags(context_.get(), 0);
-  CHECK_RETURN(frame);
-  frame_ = read_listing(*frame).frame;
-  OR_RETURN(auto exempt, run("list set" + table + " exempt\n"));
-  exempt_ = read_listing(exempt).elements["exempt"];
-  return {};
+/// Another program's transaction can make the kernel's lists skip or repeat an entry. If that goes
+/// on, the worst is a repair that was not needed.
+result<std::string> nft_table::read_frame() {
+  for (int tries = 5;; --tries) {
+    const auto before = rules_.now().value_or(0);
+    auto frame = frames_.read(options_);
+    if (tries == 1 || rules_.now().value_or(0) == before)
+      return frame;
+  }
 }
 
 void nft_table::put(const std::string& service, const std::vector<service_route>& routes) {
@@ -69,32 +68,36 @@ result<void> nft_table::commit() {
   if (!stands_ && detour_ != nullptr)
     script += detour_->script(options_);
   script += wanted_.change_script(options_);
-  if (!script.empty()) {
-    auto done = change(script);
-    bool framed = stands_ && !wanted_.needs_chains();
-    stands_ = done.has_value();
-    CHECK_RETURN(done);
-    wanted_.applied();
-    if (!framed)
-      CHECK_RETURN(remember_frame());
+  if (script.empty())
+    return {};
+  const bool reframes = !stands_ || wanted_.needs_chains();
+  // What somebody else has changed must not pass for ours afterwards.
+  const bool intact = !reframes || !stands_ || read_frame().value_or("none") == frame_;
+  auto done = change(script);
+  stands_ = done.has_value();
+  CHECK_RETURN(done);
+  wanted_.applied();
+  if (reframes)
+    frame_.clear();
+  if (reframes && intact) {
+    OR_RETURN(frame_, read_frame());
   }
   return {};
 }
 
 /// Whether the kernel has what we gave it, rule by rule and element by element.
 result<void> nft_table::compare() {
-  OR_RETURN(auto text, run("list table " + table_of(options_) + "\n"));
-  auto there = read_listing(text);
   auto wrong = [&](const std::string& what) {
     return failure{.message =
                      "somebody changed " + what + " of the nftables table " + table_of(options_)};
   };
-  if (there.frame != frame_)
+  OR_RETURN(const auto frame, read_frame());
+  if (frame != frame_)
     return wrong("chains or rules");
-  auto elements = wanted_.shown();
-  if (!exempt_.empty())
-    elements["exempt"] = exempt_;
-  if (there.elements != elements)
+  OR_RETURN(const auto text, run("list table " + table_of(options_) + "\n"));
+  auto there = read_listing(text);
+  there.erase("exempt"); // it is of the frame
+  if (there != wanted_.shown())
     return wrong("elements");
   return {};
 }
@@ -136,7 +139,7 @@ bool nft_table::exists() {
 
 std::map<std::string, std::string> nft_table::elements_of(const std::string& map) {
   const auto text = run("list map " + table_of(options_) + ' ' + map + '\n').value_or({});
-  return read_listing(text).elements[map];
+  return read_listing(text)[map];
 }
 
 result<void> nft_table::remove() {

@@ -3,6 +3,7 @@
 
 #include "netd/host/rule_generation.hpp"
 #include "netd/proxy/nftables/elements.hpp"
+#include "netd/proxy/nftables/frame_reader.hpp"
 
 #include <memory>
 
@@ -37,7 +38,7 @@ private:
   result<std::string> run(const std::string& script);
   result<void> change(const std::string& script);
   std::string listed_chains();
-  result<void> remember_frame();
+  result<std::string> read_frame();
   result<void> compare();
 
   context context_;
@@ -45,8 +46,8 @@ private:
   detour* detour_;
   nft_elements wanted_;
   bool stands_ = false; // the kernel's table is as we believe
-  std::string frame_; // chains and maps as the kernel listed them when they were made
-  std::map<std::string, std::string> exempt_; // likewise the elements that no Service made
+  frame_reader frames_;
+  std::string frame_; // as read when it was made; empty: somebody had changed it by then
   host::rule_generation rules_;
   std::optional<std::uint32_t> generation_; // of the kernel's rules when the table was surely right
 };

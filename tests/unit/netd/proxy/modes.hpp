@@ -21,7 +21,8 @@ inline tested_mode nftables_mode() {
           {"nft flush chain $ip troupe dispatch", "nft add rule $ip troupe s1 drop",
            "nft delete element $ip troupe services { $web . tcp . 80 }",
            "nft add element $ip troupe refused { tcp . 99 }", "nft flush set $ip troupe exempt",
-           "nft add chain $ip troupe x", "nft delete table $ip troupe"},
+           "nft add chain $ip troupe x", "nft add table $ip troupe '{ flags dormant; }'",
+           "nft add chain $ip troupe output '{ policy drop; }'", "nft delete table $ip troupe"},
           "nft 'add table ip others; delete table ip others'"};
 }
 

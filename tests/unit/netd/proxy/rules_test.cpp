@@ -174,14 +174,11 @@ TEST_CASE("nftables listing: is read back as it was given") {
                            "\tset known {\n\t\telements = { tcp . 80 . af4:102 }\n\t}\n"
                            "\tmap clients {\n\t\tsize 9\t# count 1\n\t\tflags dynamic,timeout\n"
                            "\t\telements = { 10.0.0.1 expires 9s : af4:102 }\n\t}\n}\n");
-  CHECK(read.frame
-        == "table ip t {\n\tmap services {\n\t\ttype ipv4_addr : verdict\n\t}\n\tset known {\n\t}\n"
-           "\tmap clients {\n\t\tsize 9\n\t\tflags dynamic,timeout\n\t}\n}\n");
-  REQUIRE(read.elements.size() == 2);
-  CHECK(read.elements["services"]
+  REQUIRE(read.size() == 2);
+  CHECK(read["services"]
         == std::map<std::string, std::string>{{"10.96.0.1 . tcp . 80", "goto s2"},
                                               {"10.96.0.2 . tcp . 80", "drop"}});
-  CHECK(read.elements["known"] == std::map<std::string, std::string>{{"tcp . 80 . af4:102", ""}});
+  CHECK(read["known"] == std::map<std::string, std::string>{{"tcp . 80 . af4:102", ""}});
 }
 
 } // namespace

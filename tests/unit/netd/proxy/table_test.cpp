@@ -57,6 +57,16 @@ TEST_CASE("proxy: whatever somebody changes in its rules is noticed and repaired
   });
 }
 
+TEST_CASE("nftables table: a change that needs a new chain does not hide an earlier damage") {
+  in_own_namespace([]() -> result<void> {
+    OR_RETURN(auto table, open_mode(nftables_mode()));
+    CHECK_RETURN(table->apply(only({web({{"10.244.1.2", 8080}})})));
+    CHECK_RETURN(shell("nft flush chain ip troupe dispatch"));
+    CHECK_RETURN(table->apply(only({web({{"10.244.1.2", 8080}, {"10.244.1.3", 8080}})})));
+    return expect(!table->verify(), "it is noticed");
+  });
+}
+
 TEST_CASE("nftables table: replacing the table of an earlier release breaks no connection") {
   in_own_namespace([]() -> result<void> {
     CHECK_RETURN(make_node());
@@ -137,10 +147,11 @@ result<void> change_one_endpoint(const tested_mode& mode, int services, int endp
     model.put_slice(versions.at(i % 2));
     CHECK_RETURN(table->apply(model.take_changes()));
   }
-  fprintf(stderr,
-          "%s, %d Services and one of %d endpoints: %.0f ms of CPU to load, %.2f a change\n",
-          mode.name.c_str(), services, endpoints, loaded - began,
-          (cpu_milliseconds() - loaded) / changes);
+  // The first of them needs a new chain, and must not read the other Services back for it.
+  if (const auto spent = cpu_milliseconds() - loaded; mode.name == "nftables" && services != 0)
+    CHECK_RETURN(expect(spent < (loaded - began) / 3,
+                        "the changes took " + std::to_string(spent) + " ms of CPU, the load "
+                          + std::to_string(loaded - began)));
   CHECK_RETURN(
     expect(effort::spent.visited - visited < changes * 200, "few endpoints are looked at"));
   CHECK_RETURN(shell(mode.harmless));
