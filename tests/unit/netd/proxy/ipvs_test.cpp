@@ -1,5 +1,5 @@
-// What only IPVS does. The first cases need no IPVS in the kernel; the others run in
-// tests/e2e/in-virtual-machine where this one has none.
+// What only IPVS does. The first cases need no IPVS in the kernel; tests/e2e/ipvs runs the
+// others on a kernel that has it.
 #include "netd/host/sysctl.hpp"
 #include "netd/proxy/ipvs/director.hpp"
 #include "tests/unit/netd/proxy/fake_ipvs.hpp"
@@ -72,54 +72,47 @@ result<void> check_marked_packets() {
 }
 
 TEST_CASE("ipvs: the rules and routes are kept over a restart, restored, and removed") {
-  for (const auto family : {ip_family::v4, ip_family::v6})
-    in_own_namespace([family] {
-      tested_family = family;
-      return check_marked_packets();
-    });
+  in_both_families(check_marked_packets);
 }
 
 TEST_CASE("ipvs: marked packets come to its hook, and never to a program of the node") {
-  for (const auto family : {ip_family::v4, ip_family::v6})
-    in_own_namespace([family]() -> result<void> {
-      tested_family = family;
-      small_site site;
-      CHECK_RETURN(site.make());
-      for (const auto* strict : {"net/ipv4/conf/all/rp_filter", "net/ipv4/conf/all/src_valid_mark"})
-        CHECK_RETURN(host::write_sysctl(strict, "1"));
-      ipvs::fake_tables tables;
-      OR_RETURN(auto director, open_faked(tables));
-      director->put("default/web", {web({{"10.244.1.2", 8080}})});
-      CHECK_RETURN(director->commit());
+  in_both_families([]() -> result<void> {
+    small_site site;
+    CHECK_RETURN(site.make());
+    for (const auto* strict : {"net/ipv4/conf/all/rp_filter", "net/ipv4/conf/all/src_valid_mark"})
+      CHECK_RETURN(host::write_sysctl(strict, "1"));
+    ipvs::fake_tables tables;
+    OR_RETURN(auto director, open_faked(tables));
+    director->put("default/web", {web({{"10.244.1.2", 8080}})});
+    CHECK_RETURN(director->commit());
+    CHECK_RETURN(
+      shell("nft \"add table $ip t; add chain $ip t c { type filter hook input priority"
+            " 99; }; add rule $ip t c meta mark "
+            + std::to_string(tables.all.begin()->first) + " counter\""));
+    for (const auto* from : {&site.pod, &site.world})
       CHECK_RETURN(
-        shell("nft \"add table $ip t; add chain $ip t c { type filter hook input priority"
-              " 99; }; add rule $ip t c meta mark "
-              + std::to_string(tables.all.begin()->first) + " counter\""));
-      for (const auto* from : {&site.pod, &site.world})
-        CHECK_RETURN(
-          inside(*from, [] { return expect_answer("10.96.0.20", 80, "refused", "no server"); }));
-      OR_RETURN(const auto counted, shell("nft list chain $ip t c"));
-      return expect(counted.find("packets 0") == std::string::npos
-                      && counted.find("packets 1 ") == std::string::npos,
-                    counted);
-    });
+        inside(*from, [] { return expect_answer("10.96.0.20", 80, "refused", "no server"); }));
+    OR_RETURN(const auto counted, shell("nft list chain $ip t c"));
+    return expect(counted.find("packets 0") == std::string::npos
+                    && counted.find("packets 1 ") == std::string::npos,
+                  counted);
+  });
 }
 
 void with_ipvs(const std::vector<std::string>& schedulers,
                const std::function<result<void>(const tested_mode&)>& body) {
+  std::vector<run_in_namespace> all;
   for (const auto& scheduler : schedulers)
     for (const auto family : {ip_family::v4, ip_family::v6}) {
-      INFO(scheduler, " ", std::string{name_of(family)});
-      in_own_namespace(
-        [&]() -> result<void> {
-          tested_family = family;
-          CHECK_RETURN(make_node());
-          auto mode = ipvs_mode();
-          mode.choice.ipvs_scheduler = scheduler;
-          return body(mode);
-        },
-        true);
+      auto mode = ipvs_mode();
+      mode.choice.ipvs_scheduler = scheduler;
+      const auto on_node = [&body, mode]() -> result<void> {
+        CHECK_RETURN(make_node());
+        return body(mode);
+      };
+      all.push_back({on_node, family, {mode}});
     }
+  run_apart(all);
 }
 
 TEST_CASE("ipvs: each scheduler spreads as it should, and avoids an endpoint that drains") {

@@ -68,18 +68,12 @@ result<void> change_mode(const tested_mode& from, const tested_mode& to) {
 }
 
 TEST_CASE("proxy modes: a restart or a change breaks no connection, and leaves nothing behind") {
-  std::size_t turn = 0;
+  std::vector<run_in_namespace> all;
   for (const auto& from : tested_modes)
-    for (const auto& to : tested_modes) {
-      const auto family = both_families.at(turn++ % 2);
-      INFO(from.name, " to ", to.name, " ", std::string{name_of(family)});
-      in_own_namespace(
-        [&] {
-          tested_family = family;
-          return change_mode(from, to);
-        },
-        from.optional || to.optional);
-    }
+    for (const auto& to : tested_modes)
+      all.push_back(
+        {[&] { return change_mode(from, to); }, both_families.at(all.size() % 2), {from, to}});
+  run_apart(all);
 }
 
 TEST_CASE("proxy modes: iptables keeps affinity over a restart, and leaves others' rules alone") {

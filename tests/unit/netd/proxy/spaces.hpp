@@ -5,9 +5,8 @@
 #include "netd/host/command.hpp"
 #include "netd/host/link.hpp"
 #include "netd/host/route.hpp"
-#include "netd/proxy/userspace/process.hpp"
 #include "tests/unit/netd/packets/samples.hpp"
-#include "tests/unit/netd/proxy/modes.hpp"
+#include "tests/unit/netd/proxy/apart.hpp"
 
 #include <doctest/doctest.h>
 
@@ -15,11 +14,9 @@
 #include <arpa/inet.h>
 #include <array>
 #include <cstdio>
-#include <filesystem>
 #include <functional>
 #include <netdb.h>
 #include <poll.h>
-#include <sched.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <thread>
@@ -27,9 +24,6 @@
 
 namespace troupe::netd {
 
-/// Only the child process of a test changes it.
-inline ip_family tested_family = ip_family::v4;
-inline std::string tested_data_dir; // a new one for each namespace
 inline std::string ip(const std::string& ipv4) { return packets::as(tested_family, ipv4); }
 inline const proxy_options options = packets::sample_options(ip_family::v4);
 
@@ -90,49 +84,21 @@ open_mode(const tested_mode& mode, const std::vector<ip_family>& families = {tes
   return open_proxy(std::move(choice));
 }
 
-/// Runs `body` in a child process with a network namespace of its own. If it fails with `invalid`,
-/// and `may_be_refused`, it is skipped.
-inline void in_own_namespace(const std::function<result<void>()>& body,
-                             bool may_be_refused = false) {
-  constexpr int refused = 77;
-  if (geteuid() != 0) {
-    MESSAGE("skipped: needs root to make network namespaces");
-    return;
-  }
-  tested_data_dir = std::filesystem::temp_directory_path() / "troupe-XXXXXX";
-  REQUIRE(mkdtemp(tested_data_dir.data()) != nullptr);
-  auto pid = fork();
-  if (pid == 0) {
-    if (unshare(CLONE_NEWNET) != 0)
-      _exit(3);
-    auto done = body();
-    if (done)
-      _exit(0);
-    fprintf(stderr, "%s\n", done.error().message.c_str());
-    _exit(may_be_refused && done.error().reason == reason::invalid ? refused : 1);
-  }
-  int status = -1;
-  waitpid(pid, &status, 0);
-  CHECK(userspace::stop_proxies(tested_data_dir).has_value());
-  std::filesystem::remove_all(tested_data_dir);
-  if (WIFEXITED(status) && WEXITSTATUS(status) == refused)
-    MESSAGE("skipped: this machine cannot run that proxy mode");
-  else
-    CHECK(status == 0);
+inline void in_own_namespace(std::function<result<void>()> body) {
+  run_apart({{.body = std::move(body)}});
+}
+
+inline void in_both_families(const std::function<result<void>()>& body) {
+  run_apart({{body, ip_family::v4}, {body, ip_family::v6}});
 }
 
 inline void in_every_mode(const std::function<result<void>(const tested_mode&)>& body,
                           const std::vector<ip_family>& families = {ip_family::v4, ip_family::v6}) {
+  std::vector<run_in_namespace> all;
   for (const auto& mode : tested_modes)
-    for (const auto family : families) {
-      INFO(mode.name, " ", std::string{name_of(family)});
-      in_own_namespace(
-        [&] {
-          tested_family = family;
-          return body(mode);
-        },
-        mode.optional);
-    }
+    for (const auto family : families)
+      all.push_back({[&] { return body(mode); }, family, {mode}});
+  run_apart(all);
 }
 
 /// Of the family under test. What should happen is given 30 s, what should not 300 ms.

@@ -35,15 +35,11 @@ struct proxied_node {
 };
 
 void with_proxy(const std::function<result<void>(proxied_node&)>& body) {
-  for (const auto family : {ip_family::v4, ip_family::v6}) {
-    INFO(std::string{name_of(family)});
-    in_own_namespace([&]() -> result<void> {
-      tested_family = family;
-      CHECK_RETURN(make_node());
-      proxied_node node;
-      return body(node);
-    });
-  }
+  in_both_families([&]() -> result<void> {
+    CHECK_RETURN(make_node());
+    proxied_node node;
+    return body(node);
+  });
 }
 
 /// The children of this thread, the oldest first.
