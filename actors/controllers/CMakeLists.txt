@@ -50,3 +50,9 @@ troupe_module(actors_controllers_shell
   USES actors_controllers controllers_workloads actors_client actors_kernel config_schema config_settings autoscaler
   LINKS nlohmann_json::nlohmann_json)
 target_link_libraries(actors_controllers_shell PRIVATE controllers_volumes)
+
+# Pods and rollouts wait for the nodes' service rules.
+troupe_module(actors_endpoint_sync
+  SOURCES endpoint_sync/roll_call.cpp endpoint_sync/waits.cpp endpoint_sync/rollouts.cpp endpoint_sync/gate.cpp
+          endpoint_sync/confirmer.cpp
+  USES actors_controllers_shell)

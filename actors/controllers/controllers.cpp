@@ -34,6 +34,8 @@ bool runs(const row& r, const selection& chosen) {
 kernel::spawned start(const kernel::place& at, const row& r, const dependencies& with) {
   auto recorded = recorder_at(at);
   auto what = recorded ? recorded->make(with, nullptr) : r.make(with);
+  if (with.adapt)
+    with.adapt(what);
   // Whole states of large clusters come as many tells at once.
   auto place = at.with_mailbox(8192);
   if (what.actor)

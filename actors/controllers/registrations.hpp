@@ -47,6 +47,7 @@ struct dependencies {
   std::string ca{};                           // PEM, for kube-root-ca.crt; empty: not published
   certificates::sign sign{};                  // by the cluster's authority; null: nothing is signed
   account_tokens::make_token account_token{}; // null: none are made
+  std::function<void(registration&)> adapt{}; // gets each before it runs; may be null
 
   client::informer_actor informer(const resource& of) const {
     auto at = informers.find(of);

@@ -8,7 +8,7 @@ troupe_module(actors_main_master
   SOURCES master/master_parts.cpp master/control_plane.cpp master/bootstrap.cpp master/masters.cpp process/link_types.cpp
           master/renewal/plan.cpp master/renewal/renewer.cpp
   USES actors_kernel actors_trace actors_storage actors_storage_etcd actors_client actors_api_worker actors_api_policy api_auth
-       actors_controllers_shell
+       actors_controllers_shell actors_endpoint_sync
        actors_scheduler_shell config_pki config_settings
   LINKS nlohmann_json::nlohmann_json)
 

@@ -129,7 +129,15 @@ actions plan_of(pointer self, const std::string& key, instant now) {
                  .trouble =
                    trouble == s.trouble.end() ? std::nullopt : std::optional{trouble->second}};
   actions plan;
-  auto why = thrown_by([&] { plan = s.with.what.plan(s.known, key, m); });
+  auto wake = [self](const std::string& due) {
+    self->state.queue.add(due);
+    pump(self);
+  };
+  auto why = thrown_by([&] {
+    plan = s.with.what.plan(s.known, key, m);
+    if (s.with.what.gate)
+      plan = s.with.what.gate(*self, s.known, key, std::move(plan), wake);
+  });
   for (const auto& f : s.known.take_faults())
     note_object_fault(s, f);
   if (why) {

@@ -5,6 +5,10 @@
 #include "actors/controllers/shell/cache.hpp"
 #include "actors/kernel/supervision/supervisor.hpp"
 
+namespace troupe::kernel {
+class actor_core;
+}
+
 namespace troupe::control {
 
 /// What a plan may look at besides the cache.
@@ -71,6 +75,11 @@ struct registration {
   /// How long a key lets changes gather after this plan of it, for a controller whose plans or
   /// writes cost as much as the owner is large.
   std::function<duration(const cache& c, const std::string& key, const actions& plan)> pause{};
+  /// Answers what is performed in the place of a plan, which may have to wait for another actor.
+  /// `wake` makes a key due; call it in a later message of `self`.
+  std::function<actions(kernel::actor_core& self, const cache& c, const std::string& key,
+                        actions plan, const std::function<void(const std::string&)>& wake)>
+    gate{};
   /// `concerns` is to see each change in a cache that has no later one: for a recording.
   bool one_by_one = false;
   /// An actor of its own instead of the generic reconciler, which is then told only what it reads.

@@ -5,10 +5,13 @@
 #include "actors/api/policy/keeper.hpp"
 #include "actors/api/worker/spread.hpp"
 #include "actors/controllers/controllers.hpp"
+#include "actors/controllers/endpoint_sync/confirmer.hpp"
+#include "actors/controllers/endpoint_sync/gate.hpp"
 #include "actors/controllers/node_health/watcher.hpp"
 #include "actors/controllers/shell/reconciler.hpp"
 #include "actors/controllers/volumes/kinds.hpp"
 #include "actors/kernel/actor.hpp"
+#include "actors/kernel/links/names.hpp"
 #include "actors/kernel/urgency.hpp"
 #include "actors/main/master/bootstrap.hpp"
 #include "actors/scheduler/scheduler.hpp"
@@ -38,7 +41,8 @@ keep_note(kernel::self_ptr<leadership_note_actor, kernel::stateless> self,
 /// Everything that acts on the cluster, and only while this master leads.
 kernel::tree leader_tree(const kernel::process& process, const control_plane_dependencies& with,
                          control::warm& informers, const control::suspects_ptr& suspects,
-                         const scheduler::scheduler_actor& decides) {
+                         const scheduler::scheduler_actor& decides,
+                         const endpoint_sync::sync_actor& confirmer) {
   const auto& set = with.settings;
   // The first worker has the informers and the bindings; the controllers share the others.
   auto api = api_worker::spread(process, {.workers = {with.api.begin() + 1, with.api.end()}});
@@ -64,6 +68,10 @@ kernel::tree leader_tree(const kernel::process& process, const control_plane_dep
   out.children.push_back({.name = inspects.what.name, .spawn = [inspects](const kernel::place& at) {
                             return control::spawn_reconciler(at.with_mailbox(8192), inspects);
                           }});
+  auto gate = [confirmer, limit = set.net.endpoint_sync_limit](control::registration& of) {
+    if (limit > 0s)
+      endpoint_sync::gate_rollouts(of, confirmer, limit);
+  };
   control::add_controllers(out, informers,
                            {.settings = std::make_shared<const settings::master>(set),
                             .chosen = with.controllers,
@@ -73,7 +81,8 @@ kernel::tree leader_tree(const kernel::process& process, const control_plane_dep
                             .suspects = suspects,
                             .ca = with.ca_pem,
                             .sign = with.sign,
-                            .account_token = with.account_token});
+                            .account_token = with.account_token,
+                            .adapt = gate});
   scheduler::binder_settings binder{
     .scheduler = decides, .api = with.api.front(), .user = authz::internal_user("scheduler")};
   if (with.schedules)
@@ -111,6 +120,30 @@ kernel::child watcher_child(const kernel::stable<node_health::watcher_actor>& wa
           .slot = watcher.slot()};
 }
 
+/// On every master: tells pods and rollouts when the nodes' service rules are as they need them.
+kernel::child confirmer_child(const kernel::stable<endpoint_sync::sync_actor>& confirmer,
+                              kernel::links& links, control::warm& informers, duration limit) {
+  using namespace endpoint_sync;
+  links.offer(
+    kernel::portal{sync_portal, confirmer.handle()}.accept<await_rules>({kernel::role::node}));
+  const confirmer_settings s{
+    .services = informers.of(control::of::services),
+    .slices = informers.of(control::of::endpoint_slices),
+    .rules_of =
+      [&links](const kernel::identity& node) {
+        return links.import <rules_actor>(kernel::link_name(node), rules_portal);
+      },
+    .follow_links =
+      [&links, who = confirmer.slot()] {
+        links.subscribe(caf::actor_cast<kernel::link_subscriber>(who.address()));
+      },
+    .limit = limit};
+  return {
+    .name = "endpoint-sync",
+    .spawn = [s](const kernel::place& at) { return spawn_confirmer(at.with_mailbox(8192), s); },
+    .slot = confirmer.slot()};
+}
+
 } // namespace
 
 void add_control_plane(kernel::tree& to, const kernel::process_ptr& process, kernel::links& links,
@@ -133,7 +166,11 @@ void add_control_plane(kernel::tree& to, const kernel::process_ptr& process, ker
   s.core.score_percentage = with.settings.score_percentage;
   s.core.waiting.first_pause = with.settings.backoff_initial;
   s.core.waiting.longest_pause = with.settings.backoff_max;
-  auto leader = leader_tree(*process, with, informers, suspects, decides);
+  const kernel::stable<endpoint_sync::sync_actor> confirmer{process};
+  auto leader = leader_tree(*process, with, informers, suspects, decides, confirmer);
+  std::optional<kernel::child> confirms;
+  if (const auto limit = with.settings.net.endpoint_sync_limit; limit > 0s)
+    confirms = confirmer_child(confirmer, links, informers, limit);
   const kernel::stable<node_health::watcher_actor> watcher{process};
   to.children.push_back({.name = "leadership",
                          .spawn =
@@ -146,6 +183,8 @@ void add_control_plane(kernel::tree& to, const kernel::process_ptr& process, ker
                          .slot = with.note});
   to.children.push_back(informers.child()); // of all that was asked for so far
   to.children.push_back(watcher_child(watcher, links, with, suspects));
+  if (confirms)
+    to.children.push_back(std::move(*confirms));
   to.children.push_back({.name = "scheduler",
                          .spawn =
                            [s](const kernel::place& at) {

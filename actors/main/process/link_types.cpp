@@ -2,6 +2,7 @@
 
 #include "actors/checkup/profile.hpp"
 #include "actors/client/types.hpp"
+#include "actors/controllers/endpoint_sync/confirmer.hpp"
 #include "actors/controllers/node_health/watcher.hpp"
 #include "actors/debug/agent.hpp"
 #include "actors/main/master/masters.hpp"
@@ -16,6 +17,7 @@ kernel::message_types link_types() {
   storage::register_types(out);
   client::register_types(out);
   node_health::register_types(out);
+  endpoint_sync::register_types(out);
   debug::register_types(out);
   register_masters_types(out);
   renewal::register_renewal_types(out);

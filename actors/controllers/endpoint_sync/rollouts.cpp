@@ -1,0 +1,184 @@
+#include "actors/controllers/endpoint_sync/rollouts.hpp"
+
+#include "config/api/peek.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+namespace troupe::endpoint_sync {
+namespace {
+
+/// 0 when it is absent.
+std::int64_t number_at(std::string_view body, api::path where) {
+  const auto text = api::peek_raw(body, where).value_or("0");
+  std::int64_t out = 0;
+  std::from_chars(text.data(), text.data() + text.size(), out);
+  return out;
+}
+
+bool takes_pods(const control::cache& c, const control::action& a) {
+  if (const auto* removal = std::get_if<control::remove>(&a)) {
+    const auto& [of, ns, name, uid, version] = removal->at;
+    const auto pod =
+      of == control::of::pods ? c.shared_view<views::pod>(of, c.get(of, ns, name)) : nullptr;
+    return pod && pod->ready();
+  }
+  const auto* change = std::get_if<control::patch>(&a);
+  if (change == nullptr || change->at.of != control::of::replica_sets
+      || !api::peek_raw(change->body, {"spec", "replicas"}))
+    return false;
+  const auto set = c.get(change->at.of, change->at.ns, change->at.name);
+  return set
+         && number_at(change->body, {"spec", "replicas"})
+              < number_at(*set->body, {"spec", "replicas"});
+}
+
+/// Of these pods, about those that are ready. The others are dropped from `names`.
+await_rules about_ready(const control::cache& c, const std::string& ns,
+                        std::set<std::string>& names) {
+  await_rules out;
+  std::erase_if(names, [&](const std::string& name) {
+    const auto& pods = control::of::pods;
+    const auto pod = c.shared_view<views::pod>(pods, c.get(pods, ns, name));
+    if (!pod || !pod->active() || !pod->ready())
+      return true;
+    out.pods.push_back(facts_of(*pod));
+    return false;
+  });
+  return out;
+}
+
+} // namespace
+
+const workload_kind* workload_of(const std::string& controller) {
+  static const std::array<workload_kind, 3> all{{
+    {"deployment", "Deployment", {"apps", "v1", "deployments"}, "updatedReplicas", "replicas"},
+    {"statefulset", "StatefulSet", {"apps", "v1", "statefulsets"}, "updatedReplicas", "replicas"},
+    {"daemonset",
+     "DaemonSet",
+     {"apps", "v1", "daemonsets"},
+     "updatedNumberScheduled",
+     "currentNumberScheduled"},
+  }};
+  for (const auto& one : all)
+    if (controller == one.controller)
+      return &one;
+  return nullptr;
+}
+
+void rollouts::note(const control::cache& c, const api::metadata& pod, bool gone) {
+  const auto* owner = all_.empty() ? nullptr : pod.controller();
+  api::object_ptr set;
+  if (owner != nullptr && owner->kind == "ReplicaSet" && kind_.of == control::of::deployments) {
+    set = c.get(control::of::replica_sets, pod.ns, owner->name);
+    owner = set ? set->meta.controller() : nullptr;
+  }
+  const auto at = owner == nullptr ? all_.end() : all_.find(control::key_of(pod.ns, owner->name));
+  if (at == all_.end() || at->second.uid != owner->uid)
+    return;
+  if (gone)
+    at->second.changed.erase(pod.name);
+  else
+    at->second.changed.insert(pod.name);
+}
+
+std::set<std::string> rollouts::pods_of(const control::cache& c, const api::metadata& owner) const {
+  std::vector<std::string> parents{owner.uid};
+  if (kind_.of == control::of::deployments)
+    for (const auto& set : c.owned(control::of::replica_sets, owner.ns, owner.uid))
+      parents.push_back(set->meta.uid);
+  std::set<std::string> out;
+  for (const auto& uid : parents)
+    for (const auto& pod : c.owned(control::of::pods, owner.ns, uid))
+      out.insert(pod->meta.name);
+  return out;
+}
+
+control::emit rollouts::event(const api::metadata& owner, const char* reason,
+                              std::string message) const {
+  using enum control::emit::kind;
+  return {.about = control::at(kind_.of, owner),
+          .api_version = "apps/v1",
+          .object_kind = kind_.kind,
+          .what = std::string_view{reason} == unconfirmed_reason ? warning : normal,
+          .reason = reason,
+          .message = std::move(message)};
+}
+
+control::actions rollouts::release(const api::metadata& owner, rollout& r,
+                                   control::actions plan) const {
+  auto was = std::exchange(r.held, std::nullopt).value_or(hold{});
+  if (was.missing.empty() && !r.asked.empty())
+    was.missing = "the nodes";
+  r.asked.clear();
+  control::actions out;
+  if (!was.missing.empty())
+    out.push_back(event(owner, unconfirmed_reason,
+                        "The rollout goes on, but its new pods may be missing from service rules: "
+                        "no confirmation from "
+                          + was.missing + " within endpointSyncLimit"));
+  else if (was.announced)
+    out.push_back(event(owner, confirmed_reason, "The nodes' service rules have the new pods"));
+  else
+    return plan;
+  out.append(std::move(plan));
+  return out;
+}
+
+rollouts::verdict rollouts::judge(const control::cache& c, const std::string& key,
+                                  control::actions plan, instant now) {
+  const bool is_step = std::ranges::any_of(plan, [&](const auto& a) { return takes_pods(c, a); });
+  if (!is_step && !all_.contains(key))
+    return {std::move(plan), {}};
+  const auto [ns, name] = control::parts_of(key);
+  const auto owner = c.get(kind_.of, ns, name);
+  if (!owner
+      || number_at(*owner->body, {"status", kind_.updated})
+           >= number_at(*owner->body, {"status", kind_.present})) {
+    all_.erase(key);
+    return {std::move(plan), {}};
+  }
+  auto& r = all_[key];
+  if (!is_step) {
+    if (r.held && r.held->announced)
+      plan = release(owner->meta, r, std::move(plan));
+    r.held.reset();
+    return {std::move(plan), {}};
+  }
+  if (r.uid != owner->meta.uid)
+    r = {.uid = owner->meta.uid, .changed = pods_of(c, owner->meta)};
+  verdict out;
+  if (r.asked.empty()) {
+    r.asked = std::exchange(r.changed, {});
+    out.ask = about_ready(c, ns, r.asked);
+    out.round = r.round = ++rounds_;
+  }
+  if (!r.held)
+    r.held = {.since = now};
+  const auto left = r.held->since + limit_ - now;
+  if (r.asked.empty() || left <= 0s)
+    return {release(owner->meta, r, std::move(plan)), {}};
+  if (now - r.held->since >= answer_within && !r.held->missing.empty()
+      && !std::exchange(r.held->announced, true))
+    out.plan.push_back(event(owner->meta, waiting_reason,
+                             "The rollout goes on once the nodes' service rules have its new pods: "
+                             "waiting for "
+                               + r.held->missing));
+  out.plan.push_back(control::again{std::min<duration>(left, answer_within)});
+  return out;
+}
+
+void rollouts::answered(const std::string& key, std::uint64_t round, const rules_progress& said) {
+  const auto at = all_.find(key);
+  if (at == all_.end() || at->second.round != round)
+    return;
+  auto& r = at->second;
+  if (!said.done)
+    r.changed.merge(r.asked);
+  r.asked.clear();
+  if (r.held)
+    r.held->missing = said.missing;
+}
+
+} // namespace troupe::endpoint_sync
