@@ -22,8 +22,12 @@ struct try_again {
   using local_only = void;
   lane_id which = lane_id::rules;
 };
-using network_interface =
-  network_actor::extend<proto::tell<repeat>, proto::tell<check>, proto::tell<try_again>>;
+struct answer_due {
+  using local_only = void;
+  std::pair<revision, std::uint64_t> asker;
+};
+using network_interface = network_actor::extend<proto::tell<repeat>, proto::tell<check>,
+                                                proto::tell<try_again>, proto::tell<answer_due>>;
 
 /// The work of one driver: one piece at a time, a pause after each failure.
 struct lane {
@@ -48,6 +52,14 @@ struct announcing {
   std::string failure; // of the last attempt
 };
 
+/// The masters that wait for the rules to show a revision of the EndpointSlices.
+struct confirming {
+  revision applied{};
+  std::map<std::pair<revision, std::uint64_t>, kernel::promise<endpoint_sync::rules_applied>>
+    askers;
+  std::uint64_t asked = 0;
+};
+
 struct network_state {
   network_state() = default;
   network_dependencies with;
@@ -58,6 +70,7 @@ struct network_state {
   lane rules;
   lane pods;
   announcing note;
+  confirming confirms;
   bool pods_ready = false;
   std::uint64_t healed = 0;
 };
@@ -158,6 +171,21 @@ void finish(pointer self, lane_id which, const result<void>& done) {
   self->after(l.pause, try_again{which});
 }
 
+void confirm(confirming& c, revision applied) {
+  c.applied = applied;
+  while (!c.askers.empty() && c.askers.begin()->first.first <= applied)
+    c.askers.extract(c.askers.begin()).mapped().answer(endpoint_sync::rules_applied{applied});
+}
+
+kernel::reply<endpoint_sync::rules_applied> await_applied(pointer self, revision wanted) {
+  auto& c = self->state.confirms;
+  if (wanted <= c.applied)
+    return endpoint_sync::rules_applied{c.applied};
+  const std::pair asker{wanted, ++c.asked};
+  self->after(endpoint_sync::answer_within, answer_due{asker});
+  return c.askers[asker] = self->promise<endpoint_sync::rules_applied>();
+}
+
 void work_on_rules(pointer self) {
   auto& s = self->state;
   if (!s.with.drivers.proxy || !s.known->rules_known())
@@ -167,7 +195,7 @@ void work_on_rules(pointer self) {
     if (s.with.report)
       s.with.report(objection);
   if (changes->empty() && !s.rules.due)
-    return;
+    return confirm(s.confirms, s.slices.told);
   bool verify = s.rules.due;
   begin(s.rules);
   kernel::run(
@@ -178,13 +206,14 @@ void work_on_rules(pointer self) {
       return lost;
     },
     s.with.within)
-    .then([self, changes](result<bool> healed) {
+    .then([self, changes, upto = s.slices.told](result<bool> healed) {
       auto& h = self->state;
       if (!healed) {
         h.known->put_back(*changes);
         return finish(self, lane_id::rules, std::move(healed).error());
       }
       h.healed += *healed ? 1 : 0;
+      confirm(h.confirms, upto);
       finish(self, lane_id::rules, {});
     });
 }
@@ -276,6 +305,8 @@ network_interface::behavior_type behave(pointer self, network_dependencies with)
   if (s.with.drivers.proxy) {
     s.services.from = s.with.services;
     s.slices.from = s.with.slices;
+  } else {
+    s.confirms.applied = endpoint_sync::every_revision;
   }
   if (s.with.drivers.pods || s.with.drivers.proxy || s.with.drivers.announcement)
     s.nodes.from = s.with.nodes;
@@ -283,6 +314,12 @@ network_interface::behavior_type behave(pointer self, network_dependencies with)
   self->after(s.with.sync, check{});
   return {
     [self](const client::informed& m) { take(self, *m.what); },
+    [self](const endpoint_sync::confirm_rules& m) { return await_applied(self, m.upto); },
+    [self](const answer_due& m) {
+      auto& c = self->state.confirms;
+      if (auto due = c.askers.extract(m.asker))
+        due.mapped().answer(endpoint_sync::rules_applied{c.applied});
+    },
     [self](const describe&) -> kernel::reply<described> { return describe_state(self->state); },
     [self](const repeat&) {
       subscribe(self);

@@ -12,11 +12,12 @@
 // It works on differences, one piece of work per driver at a time: what comes meanwhile is added up
 // and goes with the next one. It survives its own restart (drivers know what the kernel has) and
 // heals what others remove, every `sync`. It keeps the annotation of its Node that tells the others
-// which pod networks this node accepts.
+// which pod networks this node accepts, and tells masters which revision its rules show.
 #pragma once
 
 #include "actors/client/informer.hpp"
 #include "actors/client/protocol.hpp"
+#include "actors/controllers/endpoint_sync/protocol.hpp"
 #include "actors/kernel/place.hpp"
 #include "actors/kernel/pool.hpp"
 #include "config/base/board.hpp"
@@ -84,6 +85,7 @@ struct described {
 
 using network_actor = caf::typed_actor< //
   proto::tell<client::informed>,        // what has changed
+  proto::ask<endpoint_sync::confirm_rules, endpoint_sync::rules_applied>,
   proto::ask<describe, described>>;
 
 network_actor spawn_network(const kernel::place& at, network_dependencies with);
