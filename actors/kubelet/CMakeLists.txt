@@ -17,7 +17,7 @@ troupe_module(actors_kubelet
   SOURCES engine/book.cpp engine/engine.cpp
           pod/worker.cpp pod/worker_steps.cpp pod/worker_start.cpp pod/worker_images.cpp pod/worker_resize.cpp
           pod/worker_prepare.cpp pod/worker_probes.cpp pod/worker_status.cpp pod/worker_tokens.cpp
-          pod/worker_contents.cpp pod/worker_references.cpp
+          pod/worker_contents.cpp pod/worker_references.cpp pod/worker_leaving.cpp
           pod/worker_variables.cpp pod/worker_disks.cpp disks/mounter.cpp disks/upkeep.cpp
           references/keeper.cpp node/agent.cpp node/gauge.cpp node/rotation.cpp
           recorder.cpp manager.cpp manager_room.cpp kubelet.cpp

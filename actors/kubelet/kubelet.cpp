@@ -126,6 +126,7 @@ assembled assemble(const kernel::process_ptr& process, settings with) {
   workers->services = std::make_shared<board<known_services>>();
   workers->runtime_name = with.runtime_name;
   workers->resync = with.resync;
+  workers->leaving = with.leaving;
   workers->follow_contents = std::max(with.follow_contents, shortest_retry);
 
   manager_settings manages{.workers = workers,

@@ -10,6 +10,7 @@
 #include "actors/kernel/supervision/supervisor.hpp"
 #include "actors/kubelet/engine/engine.hpp"
 #include "actors/kubelet/node/status.hpp"
+#include "actors/kubelet/pod/leaving.hpp"
 #include "actors/kubelet/pod/make.hpp"
 #include "actors/kubelet/protocol.hpp"
 #include "actors/kubelet/references/keeper.hpp"
@@ -73,6 +74,8 @@ struct settings {
 
   std::shared_ptr<disks::driver> disk_driver;    // null: no claims, CSI or NFS
   std::shared_ptr<kernel::blocking_pool> mounts; // for it; none may wait for another
+
+  leaving_settings leaving;
 };
 
 struct assembled {

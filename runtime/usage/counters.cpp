@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <fstream>
+#include <limits>
+#include <set>
 #include <sstream>
 #include <unistd.h>
 
@@ -119,10 +122,36 @@ counters kernel_files::of_machine() const {
   return out;
 }
 
+std::string kernel_files::first_process(const std::string& group) const {
+  return std::to_string(number(text_of(folder("cpuacct", group) + "cgroup.procs")));
+}
+
+bool kernel_files::has_clients(const std::string& group) const {
+  const auto tables = proc_ + '/' + first_process(group) + "/net/";
+  std::set<std::string> listening; // ports, in hexadecimal
+  std::set<std::string> connected;
+  for (const auto* table : {"tcp", "tcp6"}) {
+    std::ifstream lines{tables + table};
+    std::string slot;
+    std::string here; // ADDRESS:PORT
+    std::string there;
+    std::string state;
+    while (lines >> slot >> here >> there >> state) {
+      lines.ignore(std::numeric_limits<std::streamsize>::max(), '\n');
+      const auto port = here.find(':') + 1;
+      const bool open =
+        state == "01" || state == "03" || state == "08"; // also SYN_RECV, CLOSE_WAIT
+      if (state == "0A")
+        listening.insert(here.substr(port));
+      else if (open && here.compare(0, port, there, 0, port) != 0)
+        connected.insert(here.substr(port));
+    }
+  }
+  return std::ranges::any_of(listening, [&](const auto& port) { return connected.contains(port); });
+}
+
 std::vector<interface> kernel_files::interfaces(const std::string& group) const {
-  auto process = group.empty()
-                   ? "self"
-                   : std::to_string(number(text_of(folder("cpuacct", group) + "cgroup.procs")));
+  auto process = group.empty() ? "self" : first_process(group);
   std::istringstream lines{text_of(proc_ + '/' + process + "/net/dev")};
   std::vector<interface> out;
   for (std::string line; std::getline(lines, line);) {

@@ -56,8 +56,12 @@ public:
   /// Those that the processes of a group see, or this process for ""; not loopback, nor a node's
   /// ends of its pods' links.
   std::vector<interface> interfaces(const std::string& group) const;
+  /// Whether a TCP port at which something listens in that group's network has a connection from
+  /// another address that may still want an answer.
+  bool has_clients(const std::string& group) const;
 
 private:
+  std::string first_process(const std::string& group) const;
   std::string folder(const char* controller, const std::string& group) const;
   void add_limits(const std::string& group, counters& to) const;
 

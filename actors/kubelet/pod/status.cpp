@@ -258,6 +258,8 @@ private:
     auto gate = missing_gates();
     if (ready && !gate.empty())
       why = {"ReadinessGatesNotReady", gate};
+    if (why.reason.empty() && known_.ended) // so that it leaves the Services before it is stopped
+      why = {"PodTerminating", known_.ended->message};
     add(out, "Ready", why.reason.empty(), why);
     if (known_.ended && known_.disrupted)
       add(out, "DisruptionTarget", true, {"TerminationByKubelet", known_.ended->message});

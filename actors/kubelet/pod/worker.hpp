@@ -5,6 +5,7 @@
 #include "actors/kernel/pool.hpp"
 #include "actors/kubelet/disks/mounter.hpp"
 #include "actors/kubelet/engine/protocol.hpp"
+#include "actors/kubelet/pod/leaving.hpp"
 #include "actors/kubelet/pod/make.hpp"
 #include "actors/kubelet/pod/services.hpp"
 #include "actors/kubelet/protocol.hpp"
@@ -35,6 +36,7 @@ struct worker_settings {
   duration follow_contents = 10s;          // between tries when a token or a volume's files fail
   /// Adds a container's devices, and what their plugins want. Blocks. Null: the pod has none.
   std::function<result<void>(const api::object&, runtime::container_config&)> equip;
+  leaving_settings leaving;
 };
 
 /// `orphan`: the API does not know this pod; only its uid and what runs of it count.

@@ -56,6 +56,8 @@ struct content_state {
   std::list<std::function<void()>> writes; // the first one is under way
 };
 
+struct departure; // worker_leaving.cpp
+
 struct state {
   state() = default;
   std::shared_ptr<const worker_settings> with;
@@ -93,6 +95,7 @@ struct state {
   std::uint64_t epoch = 0; // continuations of an older one are void
   std::uint64_t timer = 0;
   std::map<std::string, ending> endings; // by container id
+  std::shared_ptr<departure> leaving;    // null: it has not begun to leave the service rules
   std::size_t sandboxes_made = 0;        // being made, also for steps that were left
   bool observing = false;
   std::map<std::string, runtime::image> images; // looked for while the sandbox was being made
@@ -124,6 +127,10 @@ void sync(pointer self);
 
 /// worker_steps.cpp
 void perform(pointer self, const step& s, step_done then);
+
+/// worker_leaving.cpp
+/// `then` once no request is on its way to a pod that is to end; within half of `grace`.
+void leave_rules(pointer self, duration grace, std::function<void()> then);
 
 /// worker_start.cpp
 void start(pointer self, const start_container& s, step_done then);

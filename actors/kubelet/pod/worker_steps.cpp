@@ -139,7 +139,9 @@ void stop_waves(pointer self, waves all, std::size_t index, instant end, step_do
 void carry_out(pointer self, const kill_pod& s, step_done then) {
   auto all = std::make_shared<const std::vector<std::vector<std::string>>>(
     kill_waves(self->state.spec, self->state.seen));
-  stop_waves(self, all, 0, self->now() + s.grace, std::move(then));
+  leave_rules(self, s.grace, [self, all, end = self->now() + s.grace, then = std::move(then)] {
+    stop_waves(self, all, 0, end, then);
+  });
 }
 
 void carry_out(pointer self, const run_sandbox& s, step_done then) {

@@ -50,6 +50,10 @@ result<void> node_kubelet::use_machine(kubelet::settings& k) {
   k.starts = engine::turns{with_.starts_per_core * k.machine.cpus};
   k.allowed_sysctls = with_.allowed_sysctls;
   k.watch_logs = stream::watch_logs;
+  k.leaving.has_clients = [files = usage::kernel_files{}](const auto& pod, const auto& id) {
+    const auto group = files.container_group(pod, id);
+    return !group.empty() && files.has_clients(group);
+  };
   if (!k.systemd_cgroups) {
     CHECK_RETURN(runtime::make_cgroup(k.cgroup_root));
   }

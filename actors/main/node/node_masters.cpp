@@ -146,6 +146,13 @@ std::vector<renewal::renewer_actor> node_masters::renewers() const {
   return out;
 }
 
+std::vector<endpoint_sync::sync_actor> node_masters::confirmers() const {
+  std::vector<endpoint_sync::sync_actor> out;
+  for (const auto& m : board_->get().all)
+    out.push_back(links_.import <endpoint_sync::sync_actor>(m.name, endpoint_sync::sync_portal));
+  return out;
+}
+
 kernel::child node_masters::follower(std::function<void(const std::string&)> named) {
   auto each_round = [this, named = std::move(named)] {
     take_found();

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/client/failover.hpp"
+#include "actors/controllers/endpoint_sync/protocol.hpp"
 #include "actors/kernel/links/links.hpp"
 #include "actors/kernel/supervision/supervisor.hpp"
 #include "actors/main/master/masters.hpp"
@@ -39,6 +40,8 @@ public:
   void found(std::vector<settings::peer> all) { found_.set(std::move(all)); }
   /// Who signs certificates.
   std::vector<renewal::renewer_actor> renewers() const;
+  /// Who knows how far the nodes' service rules have come.
+  std::vector<endpoint_sync::sync_actor> confirmers() const;
   /// Keeps everything up to date. `named` is told regularly what this process should be called.
   kernel::child follower(std::function<void(const std::string&)> named);
 
