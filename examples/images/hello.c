@@ -1,6 +1,7 @@
 // A small web server for demonstrations: answers every GET with its host name, which is its pod's.
 // On TERM it reports unready at once, keeps serving for HELLO_DRAIN_MS (default 1000) so that
 // whoever still sends to it is served, finishes what is in flight, and ends with 0.
+// With HELLO_DRAIN_MS=-1 it ends at once instead, like a program that does not handle TERM.
 // It listens only after HELLO_START_MS (default 0), like a program that has much to load.
 //
 //   /         "NAME\n"          /healthz  200 until TERM, then 503
@@ -31,6 +32,8 @@ static void on_term(int number) {
   (void)number;
   atomic_store(&ending, 1);
 }
+
+static void end_at_once(int number) { _exit(128 + number); }
 
 static void send_all(int fd, const char *text, size_t length) {
   while (length > 0) {
@@ -127,7 +130,7 @@ int main(int argc, char **argv) {
   const char *drain_text = getenv("HELLO_DRAIN_MS");
   long drain = drain_text ? atol(drain_text) : 1000;
   gethostname(host, sizeof host - 1);
-  struct sigaction action = {.sa_handler = on_term};
+  struct sigaction action = {.sa_handler = drain < 0 ? end_at_once : on_term};
   sigaction(SIGTERM, &action, 0);
   sigaction(SIGINT, &action, 0);
   const char *start_text = getenv("HELLO_START_MS");

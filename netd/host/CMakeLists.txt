@@ -7,3 +7,4 @@ troupe_module(netd_host
 troupe_module(netd_surroundings SOURCES surroundings.cpp USES netd_host config_api LINKS PkgConfig::NETLINK)
 troupe_module(netd_host_carriers SOURCES table.cpp tun.cpp USES netd_host LINKS PkgConfig::NETLINK)
 troupe_module(netd_delivery SOURCES plain_netlink.cpp delivery.cpp USES config_base)
+troupe_module(netd_bridge_ports SOURCES bridge_ports.cpp USES netd_host LINKS PkgConfig::NETLINK)

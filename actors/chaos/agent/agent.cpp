@@ -155,7 +155,7 @@ void tend(agent_ptr self) {
 std::string_view why_not(agent_ptr self, fault_kind kind) {
   if (facts_of(kind).strikes == target::actor)
     return {};
-  if (kind == fault_kind::delete_pod)
+  if (is_request(kind))
     return "that is a request to the API";
   if (kind == fault_kind::kill_container)
     return self->state.with.engine ? "" : "it runs no containers";
@@ -216,7 +216,7 @@ agent_report look(agent_ptr self, bool with_actors) {
                             .master = self->process().who().role == kernel::role::master}};
   s.with.body->measure(out.seen);
   for (const auto& row : fault_kinds())
-    if (row.kind != fault_kind::delete_pod && !why_not(self, row.kind).empty())
+    if (!is_request(row.kind) && !why_not(self, row.kind).empty())
       out.seen.lacks.push_back(row.kind);
   for (const auto& d : s.faults)
     out.seen.faults.push_back(rest_of(d, client::steady(self)));

@@ -338,9 +338,11 @@ result<void> aim(gateway_ptr self, const members& all, blow b) {
 
 result<void> strike(gateway_ptr self, const http::request& what, const asker& by) {
   OR_RETURN(auto f, read_fault_text(what.body));
-  if (f.kind == fault_kind::delete_pod)
+  if (is_request(f.kind))
     return failure{.reason = reason::method_not_allowed,
-                   .message = describe(f) + ": that is a DELETE of the pod, like any other"};
+                   .message = describe(f) + ": that is a "
+                              + (f.kind == fault_kind::delete_pod ? "DELETE" : "PATCH")
+                              + " like any other"};
   with_members(self, [self, b = blow{std::move(f), by}](const members& all) {
     if (auto aimed = aim(self, all, b); !aimed)
       refuse(b, aimed.error());

@@ -4,6 +4,8 @@
 #include "actors/chaos/model/span.hpp"
 #include "config/pki/key.hpp"
 #include "netd/dns/apart.hpp"
+#include "netd/host/bridge_ports.hpp"
+#include "netd/host/link.hpp"
 #include "netd/proxy/userspace/process.hpp"
 
 #include <algorithm>
@@ -116,6 +118,7 @@ public:
 
   void deal(const fault& f) override {
     if (f.kind == power_off && !of_.pods_cgroup.empty()) {
+      silence_pods();
       if (!of_.runtime_socket.empty()) // first, so that nobody reports the containers' ends
         if (auto containerd = containerd_at(of_.runtime_socket))
           send_signal(*containerd, SIGKILL);
@@ -138,6 +141,19 @@ public:
   void log(const std::string& line) override { log_line(line); }
 
 private:
+  /// The kernel outlives this power cut, and would refuse connections in the dead pods' name. Their
+  /// interfaces stay down: the pods get new sandboxes.
+  void silence_pods() const {
+    if (of_.pods_bridge.empty())
+      return;
+    const auto ports = host::ports_of_bridge(of_.pods_bridge);
+    if (!ports)
+      return log_line(ports.error().message);
+    for (const auto& name : *ports)
+      if (const auto done = host::set_down(name); !done)
+        log_line(done.error().message);
+  }
+
   /// Not synced: it means nothing after a reboot.
   result<void> note_down(const fault& f) const {
     auto until = since_boot() + f.lasts;

@@ -15,6 +15,7 @@ struct host_facts {
   std::function<void()> write_log{};
   std::string runtime_socket{}; // of a node's containerd; empty: it has none
   std::string pods_cgroup{};    // all of that one's containers are below it
+  std::string pods_bridge{};    // empty: the pods' network is not Troupe's
 };
 
 std::shared_ptr<body> make_host_body(host_facts of);

@@ -13,7 +13,7 @@ namespace {
 using enum fault_kind;
 
 // In the order of fault_kind.
-constexpr std::array<kind_facts, 20> kinds{{
+constexpr std::array<kind_facts, 21> kinds{{
   {kill_actor, "kill-actor", target::actor, 0s, 0s, 0, false,
    "an actor dies with its state and its waiting messages"},
   {pause_actor, "pause-actor", target::actor, 3s, 0s, 0, false, "messages to an actor wait"},
@@ -50,6 +50,8 @@ constexpr std::array<kind_facts, 20> kinds{{
   {kill_container, "kill-container", target::pod, 0s, 0s, 0, false, "SIGKILL to a pod's container"},
   {delete_pod, "delete-pod", target::pod, 0s, 0s, 0, false,
    "a pod is deleted, with its grace period"},
+  {roll_workload, "roll-workload", target::pod, 0s, 0s, 0, false,
+   "a pod's Deployment, StatefulSet or DaemonSet gets a rolling update"},
 }};
 constexpr std::array<std::string_view, 3> direction_names{"both", "in", "out"};
 constexpr duration longest_jump = 24h * 3653;
@@ -104,13 +106,16 @@ std::string deed_text(const fault& f) {
     return "kill " + (f.container.empty() ? "a container" : "the container " + f.container)
            + " of the " + pod;
   case delete_pod: return "delete the " + pod;
+  case roll_workload:
+    return "roll "
+           + (f.workload.empty() ? "the workload of the " + pod : f.workload + " in " + f.ns);
   }
   return {};
 }
 
 result<void> check_victim(const fault& f, const std::string& name) {
   const auto strikes = facts_of(f.kind).strikes;
-  if (f.process.empty() && f.kind != delete_pod)
+  if (f.process.empty() && !is_request(f.kind))
     return refusal(name + " needs a process");
   if (strikes != target::actor && !(f.actor.empty() && f.message_type.empty()))
     return refusal(name + " takes no actor and no type of message");
@@ -119,19 +124,21 @@ result<void> check_victim(const fault& f, const std::string& name) {
   if ((strikes == target::pod) == (f.pod.empty() || f.ns.empty()))
     return refusal(name
                    + (strikes == target::pod ? " needs a pod and its namespace" : " takes no pod"));
+  if (f.kind != roll_workload && !f.workload.empty())
+    return refusal(name + " takes no workload");
   if (!is_of_links(f.kind) && !(f.peers.empty() && f.ways == direction::both))
     return refusal(name + " takes no peers and no ways");
   return {};
 }
 
 result<void> read_field(fault& f, const std::string& key, const nlohmann::json& value) {
-  const std::array<std::pair<std::string_view, std::string*>, 6> texts{
-    {{"process", &f.process},
-     {"actor", &f.actor},
-     {"type", &f.message_type},
-     {"namespace", &f.ns},
-     {"pod", &f.pod},
-     {"container", &f.container}}};
+  const std::array<std::pair<std::string_view, std::string*>, 7> texts{{{"process", &f.process},
+                                                                        {"actor", &f.actor},
+                                                                        {"type", &f.message_type},
+                                                                        {"namespace", &f.ns},
+                                                                        {"pod", &f.pod},
+                                                                        {"container", &f.container},
+                                                                        {"workload", &f.workload}}};
   const auto* text = std::ranges::find(texts, key, [](const auto& row) { return row.first; });
   auto is_text = [](const nlohmann::json& one) { return one.is_string(); };
   if (text != texts.end() && is_text(value)) {
@@ -209,7 +216,8 @@ nlohmann::json json_of(const fault& f) {
                            {"type", &f.message_type},
                            {"namespace", &f.ns},
                            {"pod", &f.pod},
-                           {"container", &f.container}})
+                           {"container", &f.container},
+                           {"workload", &f.workload}})
     if (!text->empty())
       out[key] = *text;
   if (!f.peers.empty())

@@ -37,7 +37,12 @@ enum class fault_kind : std::uint8_t {
   freeze_containerd,
   kill_container, // SIGKILL to its first process
   delete_pod,     // through the API, with its grace period
+  roll_workload,  // through the API, as `kubectl rollout restart` does
 };
+/// It is a request like any other, and no process does it to itself.
+inline bool is_request(fault_kind kind) {
+  return kind == fault_kind::delete_pod || kind == fault_kind::roll_workload;
+}
 
 /// What a kind of fault strikes.
 enum class target : std::uint8_t { actor, process, master, node, pod };
@@ -80,6 +85,7 @@ struct fault {
   duration by{};            // up to a minute; of a clock, up to 10 years either way
   std::uint8_t percent = 0; // 1 to 100 where the kind takes one
   bool majority = false;    // it may leave the masters without a majority
+  std::string workload{};   // of roll_workload: the pod's, as KIND/NAME
   bool operator==(const fault&) const = default;
 };
 

@@ -57,6 +57,8 @@ struct probe {
   duration deadline = 5s;
   double budget = 0.02;         // the share that may fail, 0 to 1
   duration longest_outage = 2s; // without one success
+  /// Requests that had reached a server when a node lost power count neither way.
+  bool except_in_flight = false;
   bool operator==(const probe&) const = default;
 };
 

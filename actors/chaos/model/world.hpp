@@ -53,7 +53,7 @@ public:
   virtual void survey(bool with_actors, then<picture> done) = 0;
   /// Done when the fault is in force. Fails with conflict when it would take a majority, with
   /// not_found when the victim is gone, with method_not_allowed when it cannot do that to itself.
-  /// Not for delete_pod, which is a request like any other.
+  /// Not for the kinds that are requests like any other.
   virtual void strike(const fault& what, then<void> done) = 0;
   /// Ends all faults that can be reached; the others end by themselves.
   virtual void heal(then<void> done) = 0;

@@ -39,6 +39,20 @@ bool belongs(const json& pod, const std::string& workload) {
          || std::ranges::any_of(list_at(pod, "/metadata/ownerReferences"), is_it);
 }
 
+/// The Deployment, StatefulSet or DaemonSet above it, as KIND/NAME; empty: it has none.
+std::string rolled_with(const json& pod) {
+  const auto hash = "-" + text_at(pod, "/metadata/labels/pod-template-hash");
+  for (const auto& owner : list_at(pod, "/metadata/ownerReferences")) {
+    const auto kind = text_at(owner, "/kind");
+    const auto name = text_at(owner, "/name");
+    if (kind == "ReplicaSet" && name.ends_with(hash))
+      return "deployment/" + name.substr(0, name.size() - hash.size());
+    if (kind == "StatefulSet" || kind == "DaemonSet")
+      return (kind == "DaemonSet" ? "daemonset/" : "statefulset/") + name;
+  }
+  return {};
+}
+
 /// The named container runs, or without a name the first, and its node can kill it.
 bool can_be_killed(const json& pod, const fault& f, const picture& now) {
   const auto* node = now.find(f.process);
@@ -63,10 +77,13 @@ result<victims> choose_pod(const picture& now, const fault_rule& rule, const pla
     f.process = process_of_node(node, namesake != nullptr && namesake->master);
     f.ns = text_at(pod, "/metadata/namespace");
     f.pod = text_at(pod, "/metadata/name");
+    if (f.kind == fault_kind::roll_workload)
+      f.workload = rolled_with(pod);
     if (text_at(pod, "/status/phase") != "Running"
         || !text_at(pod, "/metadata/deletionTimestamp").empty()
         || (!workloads.empty()
             && std::ranges::none_of(workloads, [&](const auto& one) { return belongs(pod, one); }))
+        || (f.kind == fault_kind::roll_workload && f.workload.empty())
         || (f.kind == fault_kind::kill_container && !can_be_killed(pod, f, now)))
       continue;
     if (out.faults.empty()
@@ -75,8 +92,9 @@ result<victims> choose_pod(const picture& now, const fault_rule& rule, const pla
   }
   if (out.faults.empty())
     return failure{.reason = reason::conflict,
-                   .message = rule.like.kind == fault_kind::delete_pod
-                                ? "no such pod runs"
+                   .message = rule.like.kind == fault_kind::delete_pod ? "no such pod runs"
+                              : rule.like.kind == fault_kind::roll_workload
+                                ? "no such pod of a Deployment, StatefulSet or DaemonSet runs"
                                 : "no such container runs on a node that answers"};
   return out;
 }

@@ -109,19 +109,21 @@ workload workload_in(const field& given, const json& values, const file_reader& 
 probe probe_in(const field& given) {
   if (!given.is_map())
     return {.url = checked(given, wrong_url)};
-  given.allow({"url", "every", "deadline", "budget", "longestOutage"});
+  given.allow({"url", "every", "deadline", "budget", "longestOutage", "exceptInFlight"});
   const auto url = given["url"];
   if (!url)
     given.refuse("the probe has no address; add one such as `url: service/web`");
   probe out{.url = checked(*url, wrong_url)};
   if (const auto f = given["every"])
-    out.every = f->span(5ms, 1min);
+    out.every = f->span(1ms, 1min);
   if (const auto f = given["deadline"])
     out.deadline = f->span(1ms, 30s);
   if (const auto f = given["budget"])
     out.budget = f->share();
   if (const auto f = given["longestOutage"])
     out.longest_outage = f->span(1ms, 1h);
+  if (const auto f = given["exceptInFlight"])
+    out.except_in_flight = f->flag();
   return out;
 }
 

@@ -158,7 +158,7 @@ private:
   /// Only a clear no counts here; the first fault is asked for in any case.
   void check_permission() {
     if (std::ranges::all_of(scenario_.faults,
-                            [](const auto& r) { return r.like.kind == fault_kind::delete_pod; }))
+                            [](const auto& r) { return is_request(r.like.kind); }))
       return open();
     const auto denied = std::make_shared<std::optional<bool>>();
     world_.ask({.method = "POST",

@@ -1,6 +1,7 @@
 #include "actors/chaos/run/striker.hpp"
 
 #include "actors/chaos/run/answers.hpp"
+#include "config/api/object.hpp"
 
 #include <algorithm>
 
@@ -22,10 +23,26 @@ event event_of(const blow& b, const std::string& remark) {
   out.text += remark.empty() ? "" : " (" + remark + ")";
   out.actor = f.process + (f.actor.empty() ? "" : "/" + f.actor);
   out.object = f.pod.empty() ? "" : "pod/" + f.ns + "/" + f.pod;
+  if (!f.workload.empty())
+    out.object = std::string{f.workload}.insert(f.workload.find('/'), "/" + f.ns);
   return out;
 }
 
 std::string pods_in(const std::string& ns) { return "/api/v1/namespaces/" + ns + "/pods"; }
+
+/// Of a fault that is a request. `number` tells two faults of one second apart.
+call request_for(const fault& f, instant now, std::uint32_t number) {
+  if (f.kind == fault_kind::delete_pod)
+    return {.method = "DELETE", .target = pods_in(f.ns) + "/" + f.pod};
+  nlohmann::json patch;
+  patch["spec"]["template"]["metadata"]["annotations"]["troupe.io/chaos-rolled"] =
+    api::format_time(now) + ", fault " + std::to_string(number);
+  auto path = f.workload;
+  return {.method = "PATCH",
+          .target = "/apis/apps/v1/namespaces/" + f.ns + "/" + path.insert(path.find('/'), "s"),
+          .body = patch.dump(),
+          .content_type = "application/merge-patch+json"};
+}
 
 } // namespace
 
@@ -127,10 +144,10 @@ void striker::send(result<victims> chosen) {
       answered(o->sent, o->answers);
       pump();
     };
-    if (f.kind != fault_kind::delete_pod)
+    if (!is_request(f.kind))
       stage_.world.strike(f, heard);
     else
-      stage_.world.ask({.method = "DELETE", .target = pods_in(f.ns) + "/" + f.pod},
+      stage_.world.ask(request_for(f, stage_.world.now(), at_hand_->planned.number),
                        [heard](result<answer> said) {
                          const auto r = body_of(std::move(said));
                          heard(r ? result<void>{} : r.error());

@@ -177,7 +177,7 @@ fault unaimed(const fault_rule& rule, const planned_fault& planned) {
 }
 
 std::string hopeless(const picture& now, const fault_rule& rule, const std::string& spare) {
-  if (rule.like.kind == fault_kind::delete_pod)
+  if (is_request(rule.like.kind))
     return {};
   auto whoever_leads = rule;
   if (rule.process == "leader" || rule.process == "follower")

@@ -42,7 +42,7 @@ result<chaos::fault> wished_fault(const strike_wishes& o) {
   if (facts.strikes == chaos::target::pod)
     return failure{.reason = reason::bad_request,
                    .message = std::string{facts.name}
-                              + " is for scenarios; by hand, use kubectl delete or kubectl exec"};
+                              + " is for scenarios; by hand, use kubectl delete, exec or rollout"};
   const auto slash = o.victim.find('/');
   json tree{{"process", o.victim.substr(0, slash)}, {"peers", o.peers}, {"majority", o.majority}};
   if (slash != std::string::npos) // the scope "leader" is a part of its actors' paths

@@ -126,6 +126,7 @@ private:
   kernel::stable<kubelet::server_actor> server_;
   kernel::stable<kubelet::gate_actor> gate_;
   kernel::stable<usage::meter_actor> meter_{host_.process()};
+  kernel::stable<endpoint_sync::rules_actor> rules_{host_.process()}; // the network actor
   kernel::stable<chaos::agent_actor> chaos_{host_.process()};
   kernel::stable<trace_reader_actor> trace_;
   std::shared_ptr<kernel::blocking_pool> files_ =
@@ -290,6 +291,8 @@ result<kernel::tree> node::kubelet_tree() {
   if (runtime_.driver)
     k.own_dns = [now = dns_.follower->machine] { return now->get(); };
   k.own_ports = own_ports_of(with_);
+  k.leaving.limit = with_.net.endpoint_sync_limit;
+  k.leaving.masters = [this] { return masters_->confirmers(); };
   OR_RETURN(auto parts, kubelet_.assemble(host_.process(), std::move(wishes)));
   recorder_ = parts.recorder.handle();
   engine_ = parts.engine.handle();
@@ -347,9 +350,10 @@ result<kernel::child> node::network_child() {
                                   .report = report,
                                   .server = api_.handle(),
                                   .as = kubelet::node_user(with_.name)};
-  return kernel::child{.name = "network", .spawn = [d](const kernel::place& at) {
-                         return network::spawn_network(at, d);
-                       }};
+  return kernel::child{
+    .name = "network",
+    .spawn = [d](const kernel::place& at) { return network::spawn_network(at, d); },
+    .slot = rules_.slot()};
 }
 
 kernel::child node::names_child() {
@@ -375,6 +379,8 @@ kernel::child node::chaos_child() {
   if (runtime_.driver) {
     auto pods = wishes_.values.cgroup_root + "/kubepods";
     facts.pods_cgroup = runtime_.is.systemd_cgroups ? kubelet::slice_of(pods) : pods;
+    if (network_.pods)
+      facts.pods_bridge = network::podnet_options_of(with_).bridge;
     if (runtime_.is.name == "containerd")
       facts.runtime_socket = runtime_.own ? runtime_.own->socket() : with_.runtime_endpoint;
   }
@@ -449,6 +455,8 @@ result<int> node::run(address::follower* own) {
     checks_.push_back(runtime_check(with_, runtime_));
   host_.links().offer(portal_of(trace_.handle()));
   host_.links().offer(usage::meter_portal(meter_.handle()));
+  host_.links().offer(kernel::portal{endpoint_sync::rules_portal, rules_.handle()}
+                        .accept<endpoint_sync::confirm_rules>({kernel::role::master}));
   checks_.push_back(host_.link_check());
   CHECK_RETURN(host_.links().start(std::nullopt));
   OR_RETURN(masters_, node_masters::start(with_, secrets_.ca_pem, host_.links()));

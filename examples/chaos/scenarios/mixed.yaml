@@ -28,4 +28,5 @@ faults:
   - {do: freeze-containerd, every: 20s..30s, for: 1s..2s}
   - {do: kill-container, every: 15s..30s}
   - {do: delete-pod, every: 5s..15s}
+  - {do: roll-workload, every: 20s..30s}
 expect: {writeWithin: 15s, settleWithin: 3m}

@@ -14,6 +14,7 @@ using objects::seen;
 constexpr duration node_returns_within = 15s;
 constexpr duration death_is_known_within = 1500ms;
 constexpr duration power_is_missed_within = 4s;
+constexpr duration power_goes_within = 500ms; // of the order
 constexpr duration longest_start = 1min; // an older pod does not fail for being slow to listen
 
 const seen* service_at(const objects::store& all, const std::string& ns, const aim& at) {
@@ -69,6 +70,8 @@ const blow* newest(const std::vector<blow>& all, instant at, duration within, Te
 
 /// Whether it ended pods of the application.
 bool took_pods(const fault& f, const sight& s) {
+  if (f.kind == fault_kind::roll_workload)
+    return false; // it keeps the application available
   if (facts_of(f.kind).strikes != target::pod)
     return f.kind == fault_kind::power_off && s.nodes.contains(member_of_process(f.process));
   const auto name = s.workload.substr(s.workload.find('/') + 1);
@@ -128,9 +131,11 @@ std::optional<cause> by_timing(const sight& s, instant sent, const std::vector<b
   if (b == nullptr || s.endpoints == 0)
     return {};
   if (b->what.kind == fault_kind::delete_pod)
-    return cause{stops_early, "The pod " + b->what.pod + " stopped answering in " + told(*b)
-                                + " before the nodes had stopped sending to it. Keep it serving "
-                                  "for a few seconds after SIGTERM, or add a preStop sleep."};
+    return cause{stops_early,
+                 "The pod " + b->what.pod + " stopped answering in " + told(*b)
+                   + " before the nodes had stopped sending to it, or its requests "
+                     "had ended. See `kubectl get events` for ServiceRulesUnconfirmed. "
+                     "Keep it serving after SIGTERM, or add a preStop sleep."};
   return cause{still_listed,
                "Requests went to a pod that had just died in " + told(*b)
                  + ", before the nodes knew of it. More replicas make that share smaller; clients "
@@ -174,6 +179,13 @@ sight sight_of(const objects::store& all, const std::string& ns, const aim& at,
     out.replicas = only->workload().replicas;
   }
   return out;
+}
+
+bool was_in_flight(instant sent, const failure& why, const std::vector<blow>& blows) {
+  return why.reason == reason::timeout // without a connection it is `unavailable`
+         && std::ranges::any_of(blows, [&](const blow& b) {
+              return b.what.kind == fault_kind::power_off && sent <= b.at + power_goes_within;
+            });
 }
 
 cause cause_of(const sight& s, instant sent, const std::string& error,

@@ -50,4 +50,8 @@ inline constexpr duration fault_memory = 2min;
 cause cause_of(const sight& s, instant sent, const std::string& error,
                const std::vector<blow>& blows);
 
+/// Whether a request that has just failed had its connection when a node lost power. `blows`: up to
+/// now.
+bool was_in_flight(instant sent, const failure& why, const std::vector<blow>& blows);
+
 } // namespace troupe::chaos::probes

@@ -14,6 +14,8 @@ namespace {
 constexpr duration node_rises_after = 3s;
 /// A probe is at rest when none of its requests has failed for so long.
 constexpr duration quiet_for = 1s;
+/// Requests that a busy machine has missed are made up for, unless they are later than this.
+constexpr duration most_lag = 100ms;
 
 class probe_observer final : public observer {
 public:
@@ -149,7 +151,7 @@ private:
            + std::to_string(port) + p.at.path;
   }
 
-  /// Open loop. Requests that a busy machine has missed are not made up for.
+  /// Open loop.
   void tick(prober& p, instant due) {
     if (stopped_ || !p.impossible.empty())
       return;
@@ -161,8 +163,8 @@ private:
       });
     else
       hear(p, now, number, url.error());
-    const auto next = due + p.of.every > now ? due + p.of.every : now + p.of.every;
-    stage_.world.after(next - now, [this, &p, next] { tick(p, next); });
+    const auto next = (now - due <= most_lag ? due : now) + p.of.every;
+    stage_.world.after(std::max<duration>(next - now, 0s), [this, &p, next] { tick(p, next); });
   }
 
   void hear(prober& p, instant sent, std::optional<std::uint64_t> number, const result<int>& code) {
@@ -178,7 +180,12 @@ private:
     if (!number)
       return;
     stage_.journal.count(p.of.url, sent, !p.failing);
-    p.counts.answered(*number, p.failing ? std::optional{diagnose(p, sent)} : std::nullopt);
+    if (p.of.except_in_flight && !code
+        && was_in_flight(sent, code.error(),
+                         stage_.journal.blows_between(sent - fault_memory, stage_.world.now())))
+      p.counts.excused(*number);
+    else
+      p.counts.answered(*number, p.failing ? std::optional{diagnose(p, sent)} : std::nullopt);
     write_down(p);
   }
 

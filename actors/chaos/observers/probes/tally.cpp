@@ -46,8 +46,17 @@ void tally::answered(std::uint64_t number, std::optional<cause> why) {
     count(open_.front());
 }
 
+void tally::excused(std::uint64_t number) {
+  if (number >= counted_ && number - counted_ < open_.size())
+    open_[number - counted_].excused = true;
+  answered(number, std::nullopt);
+}
+
 void tally::count(const request& r) {
   ++counted_;
+  excused_ += r.excused ? 1 : 0;
+  if (r.excused)
+    return;
   if (!r.why) {
     judge_outage(r.at, true);
     if (r.at - recent_.to > 1s)
@@ -111,9 +120,12 @@ void tally::close() {
 }
 
 std::string tally::summary() const {
+  const auto but = excused_ == 0
+                     ? std::string{}
+                     : ", except " + std::to_string(excused_) + " in flight at a power cut";
   return "Of " + objects::counted(static_cast<std::int64_t>(counted_), "request") + " to " + of_.url
          + (all_.failures == 0
-              ? " none failed."
+              ? " none failed" + but + '.'
               : ' ' + std::to_string(all_.failures) + " failed; the longest outage was "
                   + span_text(longest_) + '.');
 }

@@ -25,6 +25,8 @@ public:
   std::uint64_t sent(instant at);
   /// Once for each number. `why`: none if it succeeded.
   void answered(std::uint64_t number, std::optional<cause> why);
+  /// In the place of `answered`: it failed, but that does not count.
+  void excused(std::uint64_t number);
   bool waits() const { return !open_.empty(); }
   /// No more answers count: closes an outage and judges the share that failed.
   void close();
@@ -41,6 +43,7 @@ private:
     instant at{};
     bool done = false;
     std::optional<cause> why{};
+    bool excused = false;
   };
   /// Of one kind of cause.
   struct share {
@@ -66,6 +69,7 @@ private:
   probe of_;
   std::deque<request> open_;
   std::uint64_t counted_ = 0;
+  std::int64_t excused_ = 0;
   spell all_;
   spell outage_;
   spell recent_;
