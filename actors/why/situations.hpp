@@ -76,6 +76,8 @@ tells batch_suspended, job_failed, job_cannot_create, job_pods, job_state, cron_
 // service.cpp
 tells service_external, service_by_hand, service_selects_nothing, service_port_name,
   service_pods_unready, service_awaits_address, service_port_closed, service_late, service_serves;
+// service_rules.cpp
+tells pod_awaits_rules, workload_awaits_rules;
 // name_space.cpp
 tells namespace_finalizers, namespace_failure, namespace_empties, namespace_held, namespace_closing,
   namespace_active;

@@ -71,12 +71,13 @@ finding cannot_create(const facts& f, const json& o, const json& c, std::string 
           .change = {}};
 }
 
-bool is_complete(const json& o) {
-  auto wanted = wanted_pods(o);
-  return available_pods(o) >= wanted && made_pods(o) == wanted && updated_pods(o) == wanted;
-}
-
 } // namespace
+
+bool is_complete(const json& workload) {
+  auto wanted = wanted_pods(workload);
+  return available_pods(workload) >= wanted && made_pods(workload) == wanted
+         && updated_pods(workload) == wanted;
+}
 
 std::vector<const json*> sets_of(const facts& f, const json& deployment) {
   auto out = all(f, "replicasets", namespace_of(deployment));

@@ -5,6 +5,8 @@
 
 namespace troupe::why {
 
+/// It has just the pods that it wants, of the newest revision, and they are available.
+bool is_complete(const json& workload);
 /// The ReplicaSets of a Deployment, the newest revision first.
 std::vector<const json*> sets_of(const facts& f, const json& deployment);
 /// Its pods, those of the newest revision first.

@@ -27,6 +27,25 @@
   - {event: SuccessfulDelete, about: ReplicaSet/web-1, message: "Deleted pod: a"}
   situation: pod-stopping
   says: [may take 25 s more, "still running: container main", "ReplicaSet web-1 has too many pods"]
+- rule: a deleted pod waits until it has left the nodes' rules
+  why: pod/a
+  objects:
+  - {kind: Pod, name: a, deleted: 27, spec: {nodeName: n1}, status: {phase: Running,
+      containerStatuses: [{name: main, state: {running: {}}}]}}
+  - {kind: Node, name: n1}
+  - {event: WaitingForServiceRules, about: Pod/a, ago: 2, message: waiting for n2}
+  situation: pod-awaits-rules
+  says: [gets TERM only when, waiting for n2, endpointSyncLimit]
+- rule: that wait is over
+  why: pod/a
+  objects:
+  - {kind: Pod, name: a, deleted: 27, spec: {nodeName: n1}, status: {phase: Running,
+      containerStatuses: [{name: main, state: {running: {}}}]}}
+  - {kind: Node, name: n1}
+  - {event: WaitingForServiceRules, about: Pod/a, ago: 2, message: waiting for n2}
+  - {event: ServiceRulesConfirmed, about: Pod/a, ago: 2}
+  situation: pod-stopping
+  says: [may take 27 s more]
 - rule: a deleted pod is past its grace period on a good node
   why: pod/a
   objects:

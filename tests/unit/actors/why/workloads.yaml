@@ -108,6 +108,14 @@
       availableReplicas: 4}, conditions: {Progressing: [True, ReplicaSetUpdated, is progressing]}}]
   situation: workload-moves
   says: [2 are of the newest revision, is progressing]
+- rule: a rollout waits for the nodes' rules
+  why: deploy/web
+  objects:
+  - {kind: Deployment, name: web, spec: {replicas: 4}, status: {replicas: 5, updatedReplicas: 2, availableReplicas: 5}}
+  - {event: ServiceRulesConfirmed, about: Deployment/web, ago: 9}
+  - {event: WaitingForServiceRules, about: Deployment/web, ago: 2, message: waiting for n2}
+  situation: workload-awaits-rules
+  says: [keeps its old pods, waiting for n2]
 - rule: all pods are available
   why: deploy/web
   objects: [{kind: Deployment, name: web, spec: {replicas: 1}, status: {replicas: 1, updatedReplicas: 1,
