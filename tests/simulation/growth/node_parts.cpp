@@ -105,8 +105,9 @@ node_rewiring counted_node(ledger& book) {
 }
 
 node_additions whole_node(kernel::simulation& world, ledger& book, bool plant) {
-  return [&world, &book, plant](const kernel::process_ptr& process, const kubelet::settings& k,
+  return [&world, &book, plant](const node_life& life, const kubelet::settings& k,
                                 const kubelet::assembled& parts, kernel::tree& to) {
+    const auto& process = life.process;
     auto slices = add_informer(process, k, "discovery.k8s.io", "endpointslices", to);
     auto all_nodes = add_informer(process, k, "", "nodes", to);
     settings::node with;
@@ -120,6 +121,10 @@ node_additions whole_node(kernel::simulation& world, ledger& book, bool plant) {
         .drivers = {.proxy = std::make_shared<no_rules>(), .pods = std::make_shared<no_routes>()},
         .pool = book.counted(world.make_pool(process)),
         .node = {.node = k.node.name, .cluster_cidr = with.net.pod_cidr}}));
+    const kernel::stable<endpoint_sync::rules_actor> rules{process};
+    to.children.back().slot = rules.slot();
+    life.links->offer(kernel::portal{endpoint_sync::rules_portal, rules.handle()}
+                        .accept<endpoint_sync::confirm_rules>({kernel::role::master}));
     auto server = std::make_shared<no_server>();
     to.children.push_back(child_of(
       "dns", names::spawn_names,

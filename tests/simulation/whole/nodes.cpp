@@ -4,6 +4,7 @@
 #include "actors/client/types.hpp"
 #include "actors/kubelet/kubelet.hpp"
 #include "actors/main/process/link_types.hpp"
+#include "config/settings/common.hpp"
 
 #include <algorithm>
 
@@ -59,9 +60,12 @@ nodes::~nodes() {
 kernel::tree nodes::tree(std::size_t at, const std::shared_ptr<node_life>& l) {
   const auto& name = all_[at].name;
   std::vector<client::api_actor> masters;
+  std::vector<endpoint_sync::sync_actor> confirmers;
   for (const auto& m : c_.members) {
     l->links->dial({m.name, kernel::role::master}, {m.name, 1});
     masters.push_back(l->links->import <client::api_actor>(m.name, client::api_portal));
+    confirmers.push_back(
+      l->links->import <endpoint_sync::sync_actor>(m.name, endpoint_sync::sync_portal));
   }
   kubelet::settings k;
   k.node.name = name;
@@ -70,6 +74,8 @@ kernel::tree nodes::tree(std::size_t at, const std::shared_ptr<node_life>& l) {
   k.cgroup_root = "/none/" + name;
   k.status_update = ready_again;
   k.resync = 20s;
+  k.leaving = {.limit = settings::networks{}.endpoint_sync_limit,
+               .masters = [confirmers] { return confirmers; }};
   k.api = l->api;
   k.pod_informer = l->pods;
   k.service_informer = l->services;
@@ -88,7 +94,7 @@ kernel::tree nodes::tree(std::size_t at, const std::shared_ptr<node_life>& l) {
     changes_(l->process, k, beside);
   auto parts = kubelet::assemble(l->process, k);
   if (more_)
-    more_(l->process, k, parts, beside);
+    more_(*l, k, parts, beside);
   l->engine = parts.engine;
   kernel::tree informers;
   informers.children = {informer("pods", kubelet::pods_of(name), *l, l->pods),

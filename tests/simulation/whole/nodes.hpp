@@ -30,7 +30,7 @@ struct node_life {
 using node_rewiring =
   std::function<void(const kernel::process_ptr&, kubelet::settings&, kernel::tree& beside)>;
 /// Adds actors that need the parts of the assembled kubelet.
-using node_additions = std::function<void(const kernel::process_ptr&, const kubelet::settings&,
+using node_additions = std::function<void(const node_life&, const kubelet::settings&,
                                           const kubelet::assembled&, kernel::tree& beside)>;
 
 class nodes {
