@@ -1,25 +1,11 @@
-// The IPv4 addresses that belong to the cluster itself, as the API and the nodes both judge them.
-// (docs/adr/0036)
+// The addresses of one IP family that belong to the cluster itself, as the API and the nodes both
+// judge them. (docs/adr/0036)
 #pragma once
 
-#include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 
 namespace troupe::api {
-
-struct ipv4_range {
-  std::uint32_t base = 0; // in host order, without host bits
-  int bits = 32;          // 0 to 32
-  auto operator<=>(const ipv4_range&) const = default;
-
-  /// "10.0.0.0/8", whose host bits are dropped, or one address. Nothing for any other text.
-  static std::optional<ipv4_range> parse(const std::string& text);
-  bool holds(const ipv4_range& other) const;
-  /// One address has no "/32".
-  std::string text() const;
-};
 
 /// Empty members stand for none.
 struct cluster_addresses {
@@ -27,7 +13,7 @@ struct cluster_addresses {
   std::string services; // serviceClusterIPRange
   std::string dns;      // clusterDNS
 
-  /// Of the Service default/kubernetes: the first of `services`.
+  /// Of the Service default/kubernetes, in the primary family: the first of `services`.
   std::string api() const;
   /// Why not every Service may have it as its cluster IP: "the address of the cluster's DNS".
   /// Empty: every Service may.

@@ -1,47 +1,67 @@
 #include "config/settings/addresses.hpp"
 
-#include "config/settings/common.hpp"
-
-#include <algorithm>
-#include <arpa/inet.h>
 #include <charconv>
 
 namespace troupe::settings {
+namespace {
 
-std::optional<network> parse_address(const std::string& text) {
-  network out;
-  for (int family : {AF_INET, AF_INET6}) {
-    out.family = family;
-    if (inet_pton(family, text.c_str(), out.address.data()) == 1) {
-      out.bits = family == AF_INET ? 32 : 128;
-      return out;
-    }
-  }
-  return std::nullopt;
+constexpr int dns_number = 10; // as kubeadm and k3s have it
+
+std::string without_blanks(const std::string& text) {
+  const auto first = text.find_first_not_of(' ');
+  return first == std::string::npos ? ""
+                                    : text.substr(first, text.find_last_not_of(' ') - first + 1);
 }
 
-std::optional<network> parse_cidr(const std::string& text) {
-  auto slash = text.find('/');
-  if (slash == std::string::npos)
-    return std::nullopt;
-  auto out = parse_address(text.substr(0, slash));
-  unsigned bits = 0;
-  auto [end, error] = std::from_chars(text.data() + slash + 1, text.data() + text.size(), bits);
-  if (!out || error != std::errc{} || end != text.data() + text.size() || bits > out->bits)
-    return std::nullopt;
-  out->bits = bits;
-  return out;
+void respell(std::string& text) {
+  if (const auto range = ip_range::parse(text); range && range->family == ip_family::v6)
+    text = text.find('/') == std::string::npos ? range->text() : range->cidr();
 }
 
-bool overlap(const network& a, const network& b) {
-  if (a.family != b.family)
-    return false;
-  for (unsigned i = 0; i < std::min(a.bits, b.bits); ++i) {
-    auto mask = 0x80U >> (i % 8);
-    if ((a.address[i / 8] & mask) != (b.address[i / 8] & mask))
-      return false;
+result<void> split_pair(const std::string& key, std::string& first, const std::string& second_key,
+                        std::string& second) {
+  respell(second);
+  if (const auto comma = first.find(','); comma != std::string::npos) {
+    auto rest = without_blanks(first.substr(comma + 1));
+    first = without_blanks(first.substr(0, comma));
+    respell(rest);
+    std::string wrong;
+    if (rest.empty() || rest.find(',') != std::string::npos)
+      wrong = "must be one value, or two of different IP families with a comma between them";
+    else if (!second.empty() && second != rest)
+      wrong = "has another second value than " + second_key + "; give only one of them";
+    if (!wrong.empty())
+      return failure{.reason = reason::invalid,
+                     .message = key + " " + wrong,
+                     .causes = {{key, "FieldValueInvalid", wrong}}};
+    second = std::move(rest);
   }
-  return true;
+  respell(first);
+  return {};
+}
+
+result<void> complete_networks(networks& net) {
+  CHECK_RETURN(
+    split_pair("clusterCIDR", net.pod_cidr, "secondaryClusterCIDR", net.second_pod_cidr));
+  CHECK_RETURN(split_pair("serviceClusterIPRange", net.service_cidr,
+                          "secondaryServiceClusterIPRange", net.second_service_cidr));
+  respell(net.dns_address);
+  if (const auto services = parse_cidr(net.service_cidr); services && net.dns_address.empty())
+    net.dns_address = services->address(dns_number);
+  return {};
+}
+
+void widen(std::string& bind_address, const std::string& own) {
+  respell(bind_address);
+  if (const auto one = ip_range::parse_address(own);
+      one && one->family == ip_family::v6 && bind_address == "0.0.0.0")
+    bind_address = "::";
+}
+
+} // namespace
+
+std::optional<ip_range> parse_cidr(const std::string& text) {
+  return text.find('/') == std::string::npos ? std::nullopt : ip_range::parse(text);
 }
 
 bool is_host_and_port(const std::string& text) {
@@ -55,12 +75,32 @@ bool is_host_and_port(const std::string& text) {
 }
 
 std::string first_service_address(const networks& net) {
-  auto services = parse_cidr(net.service_cidr);
-  if (!services)
-    return {};
-  services->address[services->family == AF_INET ? 3 : 15] |= 1;
-  char text[INET6_ADDRSTRLEN];
-  return inet_ntop(services->family, services->address.data(), text, sizeof(text));
+  const auto services = parse_cidr(net.service_cidr);
+  return services ? services->address(1) : std::string{};
+}
+
+void leave_open(master& what) { what.net.dns_address.clear(); }
+void leave_open(node& what) { what.net.dns_address.clear(); }
+void leave_open(up& what) {
+  leave_open(what.master);
+  leave_open(what.node);
+}
+
+result<void> complete(master& what) {
+  respell(what.advertise_address);
+  widen(what.bind_address, what.advertise_address);
+  return complete_networks(what.net);
+}
+
+result<void> complete(node& what) {
+  CHECK_RETURN(split_pair("nodeIP", what.address, "secondaryNodeIP", what.second_address));
+  widen(what.bind_address, what.address);
+  return complete_networks(what.net);
+}
+
+result<void> complete(up& what) {
+  CHECK_RETURN(complete(what.master));
+  return complete(what.node);
 }
 
 } // namespace troupe::settings

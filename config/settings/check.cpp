@@ -1,9 +1,10 @@
 // What one field cannot say by itself: how settings relate.
 #include "config/settings/addresses.hpp"
+#include "config/settings/families.hpp"
 #include "config/settings/settings.hpp"
 #include "config/settings/table.hpp"
 
-#include <netinet/in.h>
+#include <algorithm>
 
 namespace troupe::settings {
 namespace {
@@ -35,18 +36,63 @@ template <class T> void check_rows(T what, findings& f) {
       f.expect(r.may_be.holds(r.in(what)), r.key, r.may_be.rule);
 }
 
+/// Not IPv4 in IPv6's form, nor link-local, nor multicast.
+bool is_unicast(const ip_range& range) {
+  return std::ranges::none_of(list{"::/8", "fe80::/10", "ff00::/8"}, [&](const auto& special) {
+    return range.overlaps(*ip_range::parse(special));
+  });
+}
+
+/// The two ranges of one family, each if it is given and can be read.
+void check_family(const networks& net, bool primary, findings& f) {
+  const std::string pods_key = primary ? "clusterCIDR" : "secondaryClusterCIDR";
+  const auto* services_key = primary ? "serviceClusterIPRange" : "secondaryServiceClusterIPRange";
+  const auto pods = parse_cidr(primary ? net.pod_cidr : net.second_pod_cidr);
+  const auto services = parse_cidr(primary ? net.service_cidr : net.second_service_cidr);
+  constexpr auto unicast = "must have global or unique local addresses, such as those of fd00::/8";
+  if (pods) {
+    const auto mask = node_mask_of(net, pods->family);
+    f.expect(mask > pods->bits && mask <= width_of(pods->family) - 2,
+             pods->family == ip_family::v6 && mask == net.node_mask_v6 ? "nodeCIDRMaskSizeIPv6"
+                                                                       : "nodeCIDRMaskSize",
+             "must be longer than " + pods_key + "'s and leave room for pods");
+    f.expect(is_unicast(*pods), pods_key, unicast);
+  }
+  if (services) {
+    f.expect(services->bits <= width_of(services->family) - 2, services_key,
+             "must have at least 4 addresses");
+    f.expect(is_unicast(*services), services_key, unicast);
+  }
+  if (pods && services) {
+    f.expect(!pods->overlaps(*services), services_key, "must not overlap " + pods_key);
+    f.expect(pods->family == services->family, services_key,
+             "must be of the same IP family as " + pods_key);
+  }
+}
+
 void check_networks(const networks& net, findings& f) {
-  auto pods = parse_cidr(net.pod_cidr);
-  auto services = parse_cidr(net.service_cidr);
-  auto dns = parse_address(net.dns_address);
-  if (pods && services)
-    f.expect(!overlap(*pods, *services), "serviceClusterIPRange", "must not overlap clusterCIDR");
-  if (pods)
-    f.expect(net.node_mask > pods->bits && net.node_mask <= (pods->family == AF_INET ? 30 : 126),
-             "nodeCIDRMaskSize", "must be longer than clusterCIDR's and leave room for pods");
-  if (services)
-    f.expect(dns && overlap(*dns, *services), "clusterDNS",
-             "must be an address of serviceClusterIPRange");
+  check_family(net, true, f);
+  check_family(net, false, f);
+  f.expect(net.second_pod_cidr.empty() || family_of(net.second_pod_cidr) != family_of(net.pod_cidr),
+           "secondaryClusterCIDR", "must be of the other IP family than clusterCIDR");
+  f.expect(net.second_service_cidr.empty() || !net.second_pod_cidr.empty(), "clusterCIDR",
+           "must have two ranges when serviceClusterIPRange has two");
+  const auto dns = ip_range::parse_address(net.dns_address);
+  if (const auto services = parse_cidr(net.service_cidr))
+    f.expect(dns && services->holds(*dns), "clusterDNS",
+             net.second_service_cidr.empty()
+               ? "must be an address of serviceClusterIPRange"
+               : "must be one address, of the first range of serviceClusterIPRange");
+}
+
+/// The Service `kubernetes` leads to the masters' addresses. Released versions took an IPv6 address
+/// beside IPv4 ranges, so only the reverse is refused.
+void check_own_family(const master& m, findings& f) {
+  const auto own = ip_range::parse_address(m.reached_at());
+  f.expect(family_of(m.net.service_cidr) == ip_family::v4 || !own || own->family == ip_family::v6
+             || own->text() == "0.0.0.0" || own->text().starts_with("127."),
+           "advertiseAddress",
+           "must be an IPv6 address, because the first range of serviceClusterIPRange is IPv6");
 }
 
 void check_links(const links& link, findings& f) {
@@ -71,6 +117,7 @@ void check_oidc(const master& m, findings& f) {
 
 void check_relations(const master& m, findings& f) {
   check_networks(m.net, f);
+  check_own_family(m, f);
   check_links(m.link, f);
   check_etcd(m, f);
   check_oidc(m, f);
@@ -86,6 +133,9 @@ void check_relations(const master& m, findings& f) {
 
 void check_relations(const node& n, findings& f) {
   check_networks(n.net, f);
+  f.expect(n.second_address.empty() || n.address.empty()
+             || family_of(n.second_address) != family_of(n.address),
+           "secondaryNodeIP", "must be of the other IP family than nodeIP");
   check_links(n.link, f);
   f.expect(n.status_update > 0s && n.status_update < n.lease_duration, "nodeStatusUpdateFrequency",
            "must be shorter than nodeLeaseDurationSeconds");

@@ -110,8 +110,8 @@ const range any{};
 const range not_zero = number_that("must not be 0", [](auto n) { return n > 0; });
 const range given = text_that("must be given", [](const auto& text) { return !text.empty(); });
 const range dns_name = text_that("must be a DNS name in lower case", is_member_name);
-const range address =
-  text_that("must be an address", [](const auto& text) { return parse_address(text).has_value(); });
+const range address = text_that(
+  "must be an address", [](const auto& text) { return ip_range::parse_address(text).has_value(); });
 const range networks_only = text_that("must be networks", is_cidr);
 const range host_ports = text_that("must be HOST:PORT,HOST:PORT,...", is_host_and_port);
 const range first_to_last = {"must be FIRST-LAST with 0 < FIRST <= LAST", [](const value& v) {

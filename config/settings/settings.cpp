@@ -4,6 +4,7 @@
 #include "config/base/encoding.hpp"
 #include "config/base/nearest.hpp"
 #include "config/codec/strict.hpp"
+#include "config/settings/addresses.hpp"
 #include "config/settings/table.hpp"
 #include "config/settings/values.hpp"
 
@@ -234,6 +235,7 @@ template <class T> result<void> set(T& what, std::string_view key, std::string_v
 
 template <class T> result<T> load(const sources& from) {
   T out;
+  leave_open(out);
   if (!from.given.empty())
     CHECK_RETURN(merge_yaml(out, from.given, "the given settings"));
   if (!from.file.empty()) {
@@ -253,13 +255,16 @@ template <class T> result<T> load(const sources& from) {
       sets.add(set(out, one.substr(0, at), one.substr(at + 1)));
   }
   CHECK_RETURN(std::move(sets).outcome("--set"));
+  CHECK_RETURN(complete(out));
   CHECK_RETURN(check(out));
   return out;
 }
 
 template <class T> result<T> parse(const std::string& yaml) {
   T out;
+  leave_open(out);
   CHECK_RETURN(merge_yaml(out, yaml, "the settings"));
+  CHECK_RETURN(complete(out));
   CHECK_RETURN(check(out));
   return out;
 }

@@ -86,6 +86,8 @@ result<void> configure_within(const child& c, const isolation& apart) {
       done = configure_network(apart.cidr, apart.gateway);
     else
       done = system_failure("enter the network namespace of " + apart.cidr, errno);
+    if (done && !apart.second_cidr.empty())
+      done = configure_network(apart.second_cidr, apart.second_gateway);
   }}.join();
   return done;
 }
@@ -145,12 +147,14 @@ result<child> start(const launch& what) {
 }
 
 result<void> configure_network(const std::string& cidr, const std::string& gateway) {
+  const bool ipv6 = family_of(cidr) == ip_family::v6;
   CHECK_RETURN(set_up("lo"));
   CHECK_RETURN(add_address("eth0", cidr));
   CHECK_RETURN(set_up("eth0"));
   if (gateway.empty())
     return {};
-  return replace_route({.destination = "default", .via = gateway, .device = "eth0"});
+  return replace_route(
+    {.destination = ipv6 ? "::/0" : "default", .via = gateway, .device = "eth0"});
 }
 
 } // namespace troupe::host

@@ -19,6 +19,8 @@ struct isolation {
   std::string veth;      // at most 15 characters
   std::string cidr{};    // of eth0, as "10.222.1.1/16"; empty: the command sets its network up
   std::string gateway{}; // with `cidr`; empty: no default route
+  std::string second_cidr{}; // likewise of the other family
+  std::string second_gateway{};
 };
 
 struct launch {

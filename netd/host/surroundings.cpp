@@ -1,6 +1,6 @@
 #include "netd/host/surroundings.hpp"
 
-#include "config/api/cluster_addresses.hpp"
+#include "config/base/ip_range.hpp"
 #include "netd/host/netlink.hpp"
 #include "netd/host/route.hpp"
 
@@ -42,7 +42,7 @@ result<void> add_addresses(surroundings& to) {
 result<surroundings> survey_surroundings() {
   surroundings out;
   CHECK_RETURN(add_addresses(out));
-  OR_RETURN(auto routes, listed_routes());
+  OR_RETURN(auto routes, listed_routes(true));
   for (const auto& r : routes) {
     if (r.own || r.local || is_pod_device(r.device))
       continue;
@@ -55,11 +55,10 @@ result<surroundings> survey_surroundings() {
 }
 
 std::vector<collision> collisions(const std::string& range, const surroundings& of) {
-  using api::ipv4_range;
   std::vector<collision> out;
-  const auto ours = ipv4_range::parse(range);
+  const auto ours = ip_range::parse(range);
   auto holds = [&](const std::string& text) {
-    const auto other = ipv4_range::parse(text);
+    const auto other = ip_range::parse(text);
     return ours && other && ours->holds(*other);
   };
   for (const auto& a : of.addresses)
@@ -69,7 +68,7 @@ std::vector<collision> collisions(const std::string& range, const surroundings& 
     if (holds(server))
       out.push_back({"the name server " + server});
   for (const auto& r : of.routes)
-    if (const auto to = ipv4_range::parse(r.to);
+    if (const auto to = ip_range::parse(r.to);
         ours && to && to->bits >= 8 && (holds(r.to) || to->holds(*ours)))
       out.push_back({"the route to " + r.to + " on " + r.interface, r.by_gateway && !holds(r.to)});
   std::ranges::stable_partition(out, [](const collision& c) { return !c.possible; });

@@ -19,7 +19,7 @@ struct surroundings {
     bool by_gateway = false;
   };
   std::vector<address> addresses; // of interfaces that are up, in the kernel's order
-  std::vector<way> routes;        // IPv4, of all tables; one host for each gateway
+  std::vector<way> routes;        // of all tables; one host for each gateway
   std::vector<std::string> name_servers;
   std::vector<way> of_other_pods{}; // routes on the interfaces of other CNI plugins
 };
@@ -34,7 +34,7 @@ struct collision {
   bool operator==(const collision&) const = default;
 };
 /// What the machine could not reach if `range` ("10.96.0.0/12") were the cluster's; certain ones
-/// first. Routes wider than /8 are default routes. Nothing for IPv6. Pure.
+/// first. Routes wider than /8 are default routes. Pure.
 std::vector<collision> collisions(const std::string& range, const surroundings& of);
 
 } // namespace troupe::host

@@ -12,6 +12,8 @@ result<node> node::from(const api::object& o) {
            .taints = read_taints(root["spec"]["taints"]),
            .conditions = read_conditions(root["status"]["conditions"]),
            .internal_ip = {}};
+  if (auto all = root["spec"]["podCIDRs"].texts(); all.size() > 1)
+    out.second_pod_cidr = std::move(all[1]);
   root["status"]["addresses"].each([&](reader a) {
     if (out.internal_ip.empty() && a["type"].view() == "InternalIP")
       out.internal_ip = a["address"].text();

@@ -12,7 +12,8 @@ struct node {
   std::string pod_cidr;
   std::vector<taint> taints;
   std::vector<condition> conditions;
-  std::string internal_ip;
+  std::string internal_ip;       // the first
+  std::string second_pod_cidr{}; // dual stack: the second of podCIDRs
   bool operator==(const node&) const = default;
 
   static result<node> from(const api::object& o);

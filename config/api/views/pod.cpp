@@ -31,6 +31,10 @@ result<pod> pod::from(const api::object& o) {
           .ports = {},
           .tolerations = read_tolerations(spec["tolerations"]),
           .conditions = read_conditions(status["conditions"])};
+  status["podIPs"].each([&](reader one) {
+    if (!out.ip.empty() && family_of(one["ip"].view()) != family_of(out.ip))
+      out.second_ip = one["ip"].text();
+  });
   spec["containers"].each([&](reader c) { read_ports(c, out.ports); });
   spec["initContainers"].each([&](reader c) {
     if (c["restartPolicy"].view() == "Always")

@@ -3,6 +3,7 @@
 
 #include "config/api/views/condition.hpp"
 #include "config/api/views/taint.hpp"
+#include "config/base/ip_range.hpp"
 
 namespace troupe::views {
 
@@ -24,10 +25,15 @@ struct pod {
   std::vector<container_port> ports; // of containers, then of restartable init containers
   std::vector<toleration> tolerations;
   std::vector<condition> conditions;
+  std::string second_ip{}; // dual stack: of the other family than `ip`
   bool operator==(const pod&) const = default;
 
   static result<pod> from(const api::object& o);
 
+  /// Empty: it has none of that family.
+  const std::string& ip_of(ip_family family) const {
+    return family_of(ip) == family ? ip : second_ip;
+  }
   bool ended() const { return phase == "Succeeded" || phase == "Failed"; }
   /// Neither ended nor being deleted.
   bool active() const { return !ended() && !meta.deleted; }

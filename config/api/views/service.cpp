@@ -3,6 +3,27 @@
 #include "config/api/views/reader.hpp"
 
 namespace troupe::views {
+namespace {
+
+/// The cluster IPs go first: earlier versions stored any ipFamilies beside an IPv4 address.
+std::vector<ip_family> ip_families_in(reader spec) {
+  std::vector<ip_family> out;
+  auto add = [&](ip_family one) {
+    if (out.empty() || (out.size() == 1 && out.front() != one))
+      out.push_back(one);
+  };
+  for (const auto& address : spec["clusterIPs"].texts())
+    if (address != "None")
+      add(family_of(address));
+  if (out.empty())
+    for (const auto& name : spec["ipFamilies"].texts())
+      add(name == name_of(ip_family::v6) ? ip_family::v6 : ip_family::v4);
+  if (out.empty())
+    add(ip_family::v4);
+  return out;
+}
+
+} // namespace
 
 result<service> service::from(const api::object& o) {
   OR_RETURN(auto root, reader::of(o));
@@ -14,6 +35,7 @@ result<service> service::from(const api::object& o) {
               .ports = {},
               .publish_not_ready = spec["publishNotReadyAddresses"].flag(),
               .distribution = spec["trafficDistribution"].text()};
+  out.families = ip_families_in(spec);
   spec["ports"].each([&](reader p) {
     auto target = p["targetPort"];
     service_port port{.name = p["name"].text(),

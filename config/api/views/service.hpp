@@ -2,6 +2,7 @@
 #pragma once
 
 #include "config/api/object.hpp"
+#include "config/base/ip_range.hpp"
 
 namespace troupe::views {
 
@@ -24,6 +25,7 @@ struct service {
   std::vector<service_port> ports;
   bool publish_not_ready = false;
   std::string distribution; // trafficDistribution
+  std::vector<ip_family> families{ip_family::v4}; // one or two, the primary first
   bool operator==(const service&) const = default;
 
   static result<service> from(const api::object& o);

@@ -137,6 +137,43 @@ TEST_CASE("settings: values that do not fit their type are refused with the key"
            "\"magic\"");
 }
 
+TEST_CASE("settings: two families are written with a comma, and stored without") {
+  const std::string two = "dataDir: /x\nclusterCIDR: 10.42.0.0/16, FD00:42:0::/56\n"
+                          "serviceClusterIPRange: 10.43.0.0/16,fd00:43::/112\n";
+  const auto n = parse<node>(two + "nodeIP: 192.0.2.1,2001:db8::1").value();
+  CHECK(n.net.pod_cidr == "10.42.0.0/16");
+  CHECK(n.net.second_pod_cidr == "fd00:42::/56");
+  CHECK(n.net.second_service_cidr == "fd00:43::/112");
+  CHECK(n.net.dns_address == "10.43.0.10");
+  CHECK(n.second_address == "2001:db8::1");
+  CHECK(n.bind_address == "0.0.0.0");
+  CHECK(parse<node>(dump(n)).value() == n);
+  const std::string six = "dataDir: /x\nclusterCIDR: fd00:42::/56\n"
+                          "serviceClusterIPRange: fd00:43::/112\n";
+  const auto only = parse<node>(six + "nodeIP: 2001:db8::1").value();
+  CHECK(only.net.dns_address == "fd00:43::a");
+  CHECK(only.bind_address == "::");
+  for (const auto& [text, key] : std::vector<std::pair<std::string, std::string>>{
+         {two + "secondaryClusterCIDR: fd00:44::/56", "clusterCIDR"},
+         {two + "clusterDNS: fd00:43::a", "clusterDNS"},
+         {two + "clusterDNS: 10.96.0.10", "clusterDNS"},
+         {two + "nodeCIDRMaskSizeIPv6: 56", "nodeCIDRMaskSizeIPv6"},
+         {six + "nodeCIDRMaskSize: 48", "nodeCIDRMaskSize"},
+         {six + "advertiseAddress: 192.0.2.1", "advertiseAddress"},
+         {"clusterCIDR: 10.1.0.0/16,10.2.0.0/16", "secondaryClusterCIDR"},
+         {"clusterCIDR: 10.1.0.0/16,", "clusterCIDR"},
+         {"clusterCIDR: 10.1.0.0/16,fd00::/56,fd01::/56", "clusterCIDR"},
+         {"clusterCIDR: 10.1.0.0/16,fe80::/56", "secondaryClusterCIDR"},
+         {"clusterCIDR: fd00::/56,10.1.0.0/16", "serviceClusterIPRange"},
+         {"serviceClusterIPRange: 10.43.0.0/16,fd00:43::/112", "clusterCIDR"},
+         {"serviceClusterIPRange: 10.43.0.0/31", "serviceClusterIPRange"}}) {
+    CAPTURE(text);
+    const auto why = parse<master>(text.starts_with("dataDir") ? text : "dataDir: /x\n" + text);
+    REQUIRE(!why.has_value());
+    CHECK(why.error().causes.at(0).field == key);
+  }
+}
+
 TEST_CASE("settings: rules between values are checked, all at once") {
   auto broken = [](const char* text, const char* key) {
     CAPTURE(text);
