@@ -99,7 +99,7 @@ result<kubelet_address> kubelet_of(const json& node, const std::string& name) {
   auto addresses = json::json_pointer("/status/addresses");
   if (node.contains(addresses) && node.at(addresses).is_array())
     for (const auto& a : node.at(addresses))
-      if (a.value("type", "") == "InternalIP")
+      if (a.value("type", "") == "InternalIP" && out.host.empty())
         out.host = a.value("address", "");
   auto port = json::json_pointer("/status/daemonEndpoints/kubeletEndpoint/Port");
   if (node.contains(port) && node.at(port).is_number_unsigned())

@@ -30,7 +30,7 @@ bool find_kubelet(route& to, const json& endpoint, const store::view& view) {
   if (!node)
     return false;
   for (const auto& one : part_of(*node, {"status", "addresses"}))
-    if (member(one, "type") == "InternalIP")
+    if (member(one, "type") == "InternalIP" && to.kubelet.empty())
       to.kubelet = text_of(one, "address");
   to.kubelet_port =
     port_in(part_of(*node, {"status", "daemonEndpoints", "kubeletEndpoint"}), "Port", 10250);

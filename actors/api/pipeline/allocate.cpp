@@ -2,9 +2,10 @@
 // transaction.
 #include "actors/api/pipeline/change.hpp"
 #include "actors/api/pipeline/service_addresses.hpp"
+#include "actors/api/pipeline/service_families.hpp"
 #include "actors/api/rules/rules.hpp"
 
-#include <charconv>
+#include <algorithm>
 #include <map>
 #include <set>
 
@@ -19,30 +20,6 @@ constexpr std::uint32_t most_probes = 1 << 16;
 
 bool is_service(const context& c) { return c.of.group.empty() && c.of.plural == "services"; }
 
-std::optional<std::uint32_t> parse_ipv4(std::string_view text) {
-  std::uint32_t out = 0;
-  for (int i = 0; i < 4; ++i) {
-    std::uint32_t part = 0;
-    auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), part);
-    auto used = static_cast<std::size_t>(end - text.data());
-    if (error != std::errc{} || part > 255 || used > 3 || (used > 1 && text[0] == '0'))
-      return std::nullopt;
-    out = (out << 8) | part;
-    text.remove_prefix(used);
-    if (i < 3) {
-      if (text.empty() || text[0] != '.')
-        return std::nullopt;
-      text.remove_prefix(1);
-    }
-  }
-  return text.empty() ? std::optional{out} : std::nullopt;
-}
-
-std::string format_ipv4(std::uint32_t a) {
-  return std::to_string(a >> 24) + "." + std::to_string((a >> 16) & 0xff) + "."
-         + std::to_string((a >> 8) & 0xff) + "." + std::to_string(a & 0xff);
-}
-
 /// A range to take from. Its lower band is left for explicit wishes (KEP-3070).
 struct pool {
   std::uint32_t first = 0;
@@ -50,16 +27,22 @@ struct pool {
   std::uint32_t band = 0;
 };
 
-/// The usable addresses of a CIDR: without the network's own and the broadcast address.
-pool address_pool(const std::string& cidr) {
-  auto slash = cidr.find('/');
-  auto base = parse_ipv4(std::string_view{cidr}.substr(0, slash));
-  auto bits = slash == cidr.npos ? 32 : std::atoi(cidr.c_str() + slash + 1);
-  invariant(base && bits >= 8 && bits <= 30, "the service CIDR is an IPv4 range of /8 to /30");
-  auto all = std::uint32_t{1} << (32 - bits);
-  auto usable = all - 2;
-  return {(*base & ~(all - 1)) + 1, usable,
-          std::min(std::min(std::max(16U, all / 16), 256U), usable / 2)};
+/// The numbers of a range's addresses, without its own and IPv4's broadcast address. Of a larger
+/// range the first 2^30.
+pool address_pool(const ip_range& range) {
+  auto all = std::uint32_t{1} << std::clamp(width_of(range.family) - range.bits, 2, 30);
+  auto usable = all - (range.family == ip_family::v4 ? 2 : 1);
+  return {1, usable, std::min(std::min(std::max(16U, all / 16), 256U), usable / 2)};
+}
+
+/// The primary first.
+std::vector<ip_range> service_ranges_of(const settings& s) {
+  std::vector<ip_range> out;
+  for (const auto* text : {&s.service_cidr, &s.second_service_cidr})
+    if (auto range = ip_range::parse(*text))
+      out.push_back(*range);
+  invariant(!out.empty(), "the Service range is a network");
+  return out;
 }
 
 pool port_pool(const settings& s) {
@@ -82,11 +65,20 @@ std::optional<std::uint32_t> pick(const pool& from, random_source& random, Free 
   return std::nullopt;
 }
 
-std::string address_of(const json* service) {
+/// In the spelling of their keys.
+std::set<std::string> cluster_ips_of(const json* service) {
+  std::set<std::string> out;
   if (!service)
-    return {};
-  auto address = service->at("spec").value("clusterIP", "");
-  return address == "None" ? "" : address;
+    return out;
+  auto add = [&](const json& text) {
+    if (auto one = ip_range::parse_address(text.is_string() ? text.get<std::string>() : ""))
+      out.insert(one->text());
+  };
+  const auto& spec = service->at("spec");
+  add(rules::member(spec, "clusterIP"));
+  for (const auto& one : rules::member(spec, "clusterIPs"))
+    add(one);
+  return out;
 }
 
 ports ports_of(const json* service) {
@@ -129,38 +121,59 @@ struct allocator {
     tx.then.push_back({.what = store::operation::kind::erase, .key = std::move(key), .value = {}});
   }
 
-  void address(json& spec, const std::string& had) {
-    auto from = address_pool(c.env.set.service_cidr);
-    auto wish = spec.value("clusterIP", "");
-    if (wish == had && !had.empty())
-      return;
+  void take_wish(const json& all, const ip_range& wish, const ip_range& range) {
+    const auto text = wish.text();
     auto refuse = [&](const std::string& why) {
-      errors.invalid(field_path{"spec.clusterIPs"}, json::array({wish}),
-                     "failed to allocate IP " + wish + ": " + why);
+      errors.invalid(field_path{"spec.clusterIPs"}, all,
+                     "failed to allocate IP " + text + ": " + why);
     };
-    if (!wish.empty()) {
-      auto number = parse_ipv4(wish);
-      if (!number)
-        return; // validation has said so
-      if (*number < from.first || *number - from.first >= from.size)
-        return refuse("the provided IP (" + wish
-                      + ") is not in the valid range. The range of valid IPs is "
-                      + c.env.set.service_cidr);
-      if (c.view.get(cluster_ip_key(wish)))
-        return refuse("provided IP is already allocated");
-    } else {
-      auto own = cluster_addresses_of(c.env.set);
-      auto chosen = pick(from, c.env.random, [&](std::uint32_t n) {
-        auto one = format_ipv4(n);
-        return !c.view.get(cluster_ip_key(one)) && own.as_cluster_ip(one).empty();
-      });
-      if (!chosen)
-        return errors.invalid(field_path{"spec.clusterIPs"}, json::array(),
-                              "failed to allocate a service IP: range is full");
-      wish = format_ipv4(*chosen);
+    const bool broadcast = range.family == ip_family::v4
+                           && text == range.address((std::uint64_t{1} << (32 - range.bits)) - 1);
+    if (!range.holds(wish) || text == range.address() || broadcast)
+      return refuse("the provided IP (" + text
+                    + ") is not in the valid range. The range of valid IPs is " + range.cidr());
+    if (c.view.get(cluster_ip_key(text)))
+      return refuse("provided IP is already allocated");
+    take(cluster_ip_key(text));
+  }
+
+  void take_any(json& all, const ip_range& range) {
+    auto own = cluster_addresses_of(c.env.set);
+    auto chosen = pick(address_pool(range), c.env.random, [&](std::uint32_t n) {
+      auto one = range.address(n);
+      return !c.view.get(cluster_ip_key(one)) && own.as_cluster_ip(one).empty();
+    });
+    if (!chosen)
+      return errors.invalid(field_path{"spec.clusterIPs"}, all,
+                            "failed to allocate a service IP: range is full");
+    all.push_back(range.address(*chosen));
+    take(cluster_ip_key(range.address(*chosen)));
+  }
+
+  /// One for each of its families: the one that it has, the one wished for, or any.
+  void addresses(json& spec, const json* old) {
+    static const json none;
+    const auto& was = old ? old->at("spec") : none;
+    const auto ranges = service_ranges_of(c.env.set);
+    std::vector<ip_family> families;
+    std::ranges::transform(ranges, std::back_inserter(families), &ip_range::family);
+    if (!settle_families(spec, was, families, errors) || spec.value("clusterIP", "") == "None")
+      return;
+    const auto had = cluster_ips_of(old);
+    auto all = spec.value("clusterIPs", json::array());
+    for (std::size_t i = 0; i < spec["ipFamilies"].size() && errors.empty(); ++i) {
+      const auto family = spec["ipFamilies"][i] == "IPv6" ? ip_family::v6 : ip_family::v4;
+      const auto& range = ranges.front().family == family ? ranges.front() : ranges.back();
+      if (i >= all.size())
+        take_any(all, range);
+      else if (auto wish = ip_range::parse_address(all[i].get<std::string>());
+               wish && !had.contains(wish->text()))
+        take_wish(all, *wish, range);
     }
-    spec["clusterIP"] = wish;
-    take(cluster_ip_key(wish));
+    if (!errors.empty())
+      return;
+    spec["clusterIP"] = all[0];
+    spec["clusterIPs"] = std::move(all);
   }
 
   /// Takes the port of one field: the one wished for, or any.
@@ -252,9 +265,7 @@ void keep_allocations(const context& c, json& tree, const json& old) {
   const auto& was = old["spec"];
   auto external = [](const json& s) { return s.value("type", "ClusterIP") == "ExternalName"; };
   if (!external(spec) && !external(was))
-    for (const char* key : {"clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy"})
-      if ((!spec.contains(key) || spec[key].empty() || spec[key] == "") && was.contains(key))
-        spec[key] = was[key];
+    keep_families(spec, was);
   keep_node_ports(spec, was);
   if (wants_health_port(spec) && wants_health_port(was)
       && spec.value("healthCheckNodePort", 0) == 0)
@@ -267,11 +278,9 @@ void keep_allocations(const context& c, json& tree, const json& old) {
 result<void> allocate(context& c, json* tree, const json* old, store::transaction& tx) {
   if (!is_service(c))
     return {};
-  auto had_address = address_of(old);
   auto had_ports = ports_of(old);
   ports have_ports;
   allocator a{c, tx, {}, c.request.ns + "/" + c.request.name};
-  std::string have_address;
   if (tree) {
     CHECK_RETURN(guard_addresses(c, *tree, old));
     auto& spec = (*tree)["spec"];
@@ -281,11 +290,7 @@ result<void> allocate(context& c, json* tree, const json* old, store::transactio
       for (const char* key : {"clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy"})
         spec.erase(key);
     } else {
-      if (spec.value("clusterIP", "") != "None")
-        a.address(spec, had_address);
-      have_address = address_of(tree);
-      if (spec.contains("clusterIP"))
-        spec["clusterIPs"] = json::array({spec["clusterIP"]});
+      a.addresses(spec, old);
     }
     if (wants_node_ports(spec) && spec.contains("ports"))
       for (std::size_t i = 0; i < spec["ports"].size() && !a.full; ++i)
@@ -295,8 +300,10 @@ result<void> allocate(context& c, json* tree, const json* old, store::transactio
       a.port(spec, "healthCheckNodePort", field_path{"spec.healthCheckNodePort"}, had_ports,
              have_ports);
   }
-  if (!had_address.empty() && had_address != have_address)
-    a.give_back(cluster_ip_key(had_address));
+  const auto have_addresses = cluster_ips_of(tree);
+  for (const auto& address : cluster_ips_of(old))
+    if (!have_addresses.contains(address))
+      a.give_back(cluster_ip_key(address));
   for (auto port : had_ports)
     if (!have_ports.contains(port))
       a.give_back(node_port_key(port));

@@ -19,7 +19,7 @@ struct admission_chain;
 class outcalls;
 
 struct settings {
-  std::string service_cidr = "10.96.0.0/12"; // IPv4
+  std::string service_cidr = "10.96.0.0/12";
   std::uint16_t node_port_first = 30000;
   std::uint16_t node_port_last = 32767;
   std::int64_t not_ready_toleration_seconds = 300;
@@ -28,6 +28,8 @@ struct settings {
   std::string pod_cidr = "10.244.0.0/16";
   std::string dns_address = "10.96.0.10";
   std::vector<std::string> api_hosts{}; // names and addresses at which clients reach the API
+  std::string second_service_cidr{};    // dual stack: of the other family
+  std::string second_pod_cidr{};
 };
 
 /// Lives through one call of prepare().

@@ -106,7 +106,7 @@ result<location> node_at(const context& c, const proxied_name& asked) {
     return out;
   OR_RETURN(out.port, port_of(c, asked, 0));
   for (const auto& a : member(status, "addresses"))
-    if (text_of(a, "type") == "InternalIP")
+    if (text_of(a, "type") == "InternalIP" && out.address.empty())
       out.address = text_of(a, "address");
   return out;
 }

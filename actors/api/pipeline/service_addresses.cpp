@@ -4,10 +4,10 @@
 #include "actors/api/pipeline/change.hpp"
 #include "actors/api/rules/checks.hpp"
 #include "config/api/peek.hpp"
+#include "config/base/ip_range.hpp"
 #include "store/base/filing.hpp"
 
 #include <algorithm>
-#include <arpa/inet.h>
 #include <set>
 
 namespace troupe::pipeline {
@@ -15,12 +15,13 @@ namespace {
 
 using address_set = std::set<std::string>;
 
-/// An IPv4 address in IPv6's form (::ffff:10.0.0.1) as IPv4; any other text as it is.
+/// An address in its usual spelling, and ::ffff:10.0.0.1 as IPv4; any other text as it is.
 std::string unmapped(const std::string& address) {
-  in6_addr parsed{};
-  if (inet_pton(AF_INET6, address.c_str(), &parsed) != 1 || !IN6_IS_ADDR_V4MAPPED(&parsed))
-    return address;
-  return api::ipv4_range{.base = ntohl(parsed.s6_addr32[3]), .bits = 32}.text();
+  constexpr std::string_view mapped = "::ffff:";
+  const auto parsed = ip_range::parse_address(address);
+  auto out = parsed ? parsed->text() : address;
+  const bool is_mapped = parsed && out.starts_with(mapped) && out.find('.') != std::string::npos;
+  return is_mapped ? out.substr(mapped.size()) : out;
 }
 
 /// The texts of a list, or of a member of each of its items.
@@ -51,7 +52,7 @@ std::vector<std::string> addresses_of_service(std::string_view body) {
 
 /// What one version of a Service claims beside an ordinary cluster IP.
 struct address_claims {
-  std::string reserved_ip; // its cluster IP, when that is the DNS's or the API's
+  std::string reserved_ip; // a cluster IP of it, when that is the DNS's or the API's
   address_set external;
   address_set wished;   // loadBalancerIP
   address_set balanced; // status.loadBalancer
@@ -60,8 +61,11 @@ struct address_claims {
   address_claims(const json& service, const api::cluster_addresses& own) {
     using rules::member;
     const auto& spec = member(service, "spec");
-    if (auto ip = rules::text_of(spec, "clusterIP"); !own.as_cluster_ip(ip).empty())
-      reserved_ip = ip;
+    auto cluster_ips = addresses_in(member(spec, "clusterIPs"));
+    cluster_ips.insert(unmapped(rules::text_of(spec, "clusterIP")));
+    for (const auto& ip : cluster_ips)
+      if (!own.as_cluster_ip(ip).empty())
+        reserved_ip = ip;
     external = addresses_in(member(spec, "externalIPs"));
     if (auto ip = rules::text_of(spec, "loadBalancerIP"); !ip.empty())
       wished.insert(unmapped(ip));
@@ -85,10 +89,12 @@ bool administers_addresses(const context& c, bool creates) {
 
 /// "ADDRESS is ..." of one of `wanted` that is not free for the request's namespace; else empty.
 std::string first_foreign(const context& c, const address_set& wanted) {
-  auto own = cluster_addresses_of(c.env.set);
-  for (const auto& address : wanted)
-    if (auto what = own.as_external(address); !what.empty())
-      return address + " is " + std::string{what};
+  const api::cluster_addresses second{
+    .pods = c.env.set.second_pod_cidr, .services = c.env.set.second_service_cidr, .dns = {}};
+  for (const auto& own : {cluster_addresses_of(c.env.set), second})
+    for (const auto& address : wanted)
+      if (auto what = own.as_external(address); !what.empty())
+        return address + " is " + std::string{what};
   std::string out;
   auto look = [&](const auto& taken, const char* what) {
     for (const auto& address : taken)

@@ -1,6 +1,7 @@
 // Nodes, namespaces, events, leases, priorities; ConfigMaps and Secrets.
 #include "actors/api/rules/kinds.hpp"
 #include "actors/api/rules/names.hpp"
+#include "config/base/ip_range.hpp"
 
 #include <array>
 #include <set>
@@ -99,6 +100,11 @@ void check_node(const json& tree, const json* old, field_errors& out) {
   for (std::size_t i = 0; i < cidrs.size(); ++i)
     if (auto why = cidr(cidrs[i].get<std::string>()); !why.empty())
       out.invalid((spec_path / "podCIDRs")[i], cidrs[i], why);
+  auto family = [&](std::size_t i) { return family_of(cidrs[i].get<std::string>()); };
+  if ((cidrs.size() > 2 || (cidrs.size() == 2 && family(0) == family(1)))
+      && (!old || member(member(*old, "spec"), "podCIDRs") != cidrs))
+    out.invalid(spec_path / "podCIDRs", cidrs,
+                "may specify no more than one CIDR for each IP family");
   const auto& status = member(tree, "status");
   check_amounts(member(status, "capacity"), field_path{"status.capacity"}, out);
   check_amounts(member(status, "allocatable"), field_path{"status.allocatable"}, out);
@@ -108,7 +114,11 @@ void check_node(const json& tree, const json* old, field_errors& out) {
   if (auto id = text_of(was, "providerID"); !id.empty() && id != text_of(spec, "providerID"))
     out.forbidden(spec_path / "providerID",
                   "node updates may not change providerID except from \"\" to valid");
-  if (!member(was, "podCIDRs").empty() && member(was, "podCIDRs") != cidrs)
+  auto had = member(was, "podCIDRs");
+  if (auto first = text_of(was, "podCIDR"); !first.empty() && (had.empty() || had[0] != first))
+    had = json::array({first}); // earlier versions did not keep the two alike
+  // A second one may be added: Kubernetes has its nodes registered anew for that.
+  if (!had.empty() && had != cidrs && !(had.size() == 1 && cidrs.size() == 2 && had[0] == cidrs[0]))
     out.forbidden(spec_path / "podCIDRs",
                   "node updates may not change podCIDR except from \"\" to valid");
 }

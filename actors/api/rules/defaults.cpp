@@ -94,6 +94,11 @@ void default_namespace(json& tree) {
 }
 
 void default_node(json& tree) {
+  const auto cidrs = member(member(tree, "spec"), "podCIDRs");
+  if (const auto first = text_of(member(tree, "spec"), "podCIDR"); first.empty() && !cidrs.empty())
+    tree["spec"]["podCIDR"] = cidrs[0];
+  else if (!first.empty() && (cidrs.empty() || cidrs[0] != first))
+    tree["spec"]["podCIDRs"] = json::array({first});
   const auto capacity = member(member(tree, "status"), "capacity");
   if (capacity.is_object() && !tree["status"].contains("allocatable"))
     tree["status"]["allocatable"] = capacity;
@@ -160,8 +165,6 @@ void default_service(json& tree) {
   }
   if (!spec.contains("clusterIP") && member(spec, "clusterIPs").size() > 0)
     spec["clusterIP"] = spec["clusterIPs"][0];
-  set_absent(spec, "ipFamilies", json::array({"IPv4"}));
-  set_absent(spec, "ipFamilyPolicy", "SingleStack");
 }
 
 void default_deployment(json& tree) {

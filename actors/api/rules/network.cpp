@@ -1,6 +1,7 @@
 // Services and what stands around them.
 #include "actors/api/rules/kinds.hpp"
 #include "actors/api/rules/names.hpp"
+#include "config/base/ip_range.hpp"
 
 #include <algorithm>
 #include <array>
@@ -45,23 +46,75 @@ void check_service_ports(const json& spec, field_errors& out) {
   }
 }
 
-void check_cluster_ip(const json& spec, field_errors& out) {
+/// Whether all are addresses.
+bool check_cluster_ip_forms(const json& spec, const json& list, field_errors& out) {
   auto type = text_of(spec, "type");
-  auto address = text_of(spec, "clusterIP");
-  auto at = (spec_path / "clusterIPs")[0];
-  const auto& list = member(spec, "clusterIPs");
-  if (list.is_array() && !list.empty() && list[0] != json(address))
-    out.invalid(spec_path / "clusterIPs", list, "first value must match `clusterIP`");
-  if (type == "ExternalName") {
-    if (!address.empty() && address != "None")
-      out.forbidden(spec_path / "clusterIPs", "may not be set when `type` is ExternalName");
-  } else if (address == "None") {
-    if (type != "ClusterIP")
-      out.invalid(at, address, "may not be set to 'None' for " + type + " services");
-  } else if (!address.empty()) {
-    if (auto why = ip_address(address); !why.empty())
-      out.invalid(at, address, why);
+  bool good = true;
+  for (std::size_t i = 0; i < list.size(); ++i) {
+    auto at = (spec_path / "clusterIPs")[i];
+    if (i == 0 && list[i] == "None") {
+      good = false;
+      if (type != "ClusterIP")
+        out.invalid(at, list[i], "may not be set to 'None' for " + type + " services");
+      if (list.size() > 1)
+        out.invalid(spec_path / "clusterIPs", list, "'None' must be the first and only value");
+    } else if (auto why = ip_address(list[i].get<std::string>()); !why.empty()) {
+      good = false;
+      out.invalid(at, list[i], why);
+    }
   }
+  return good;
+}
+
+/// What does not depend on the cluster's ranges; pipeline/service_families.hpp has the rest.
+void check_cluster_ips(const json& spec, const json& was, field_errors& out) {
+  const auto at = spec_path / "clusterIPs";
+  const auto address = text_of(spec, "clusterIP");
+  const auto& families = member(spec, "ipFamilies");
+  auto list = member(spec, "clusterIPs");
+  if (!list.empty() && list[0] != json(address))
+    out.invalid(at, list, "first value must match `clusterIP`");
+  if (text_of(spec, "type") == "ExternalName") {
+    constexpr auto why = "may not be set for ExternalName services";
+    if (!address.empty() && address != "None")
+      out.forbidden(at, "may not be set when `type` is ExternalName");
+    if (!families.empty())
+      out.forbidden(spec_path / "ipFamilies", why);
+    if (spec.contains("ipFamilyPolicy"))
+      out.forbidden(spec_path / "ipFamilyPolicy", why);
+    return;
+  }
+  if (address.empty())
+    return;
+  if (list.empty())
+    list = json::array({address});
+  if (list.size() > 2)
+    out.invalid(at, list, "may only hold up to 2 values");
+  if (!check_cluster_ip_forms(spec, list, out)
+      || (list == member(was, "clusterIPs") && families == member(was, "ipFamilies")))
+    return; // earlier versions stored any ipFamilies
+  auto family = [&](std::size_t i) { return name_of(family_of(list[i].get<std::string>())); };
+  if (list.size() == 2 && family(0) == family(1))
+    out.invalid(at, list, "may specify no more than one IP for each IP family");
+  for (std::size_t i = 0; i < list.size() && i < families.size(); ++i)
+    if (auto wanted = families[i].get<std::string>(); wanted != family(i))
+      out.invalid(at[i], list[i],
+                  "expected an " + wanted + " value as indicated by `ipFamilies["
+                    + std::to_string(i) + "]`");
+}
+
+/// A second one may come and go.
+void check_cluster_ips_stay(const json& spec, const json& was, field_errors& out) {
+  if (text_of(spec, "type") == "ExternalName" || text_of(was, "type") == "ExternalName")
+    return;
+  const auto& list = member(spec, "clusterIPs");
+  const auto& had = member(was, "clusterIPs");
+  if (auto first = text_of(was, "clusterIP"); !first.empty() && first != text_of(spec, "clusterIP"))
+    out.invalid((spec_path / "clusterIPs")[0],
+                list.empty() ? json::array({text_of(spec, "clusterIP")}) : list,
+                "may not change once set");
+  if (list.size() == 2 && had.size() == 2 && list[1] != had[1])
+    out.invalid((spec_path / "clusterIPs")[1], list, "may not change once set");
 }
 
 /// Whether load balancers ask the nodes which of them have endpoints.
@@ -163,7 +216,9 @@ void check_service(const json& tree, const json* old, field_errors& out) {
   const auto& spec = member(tree, "spec");
   auto type = text_of(spec, "type");
   check_service_ports(spec, out);
-  check_cluster_ip(spec, out);
+  static const json none;
+  const auto& was = old ? member(*old, "spec") : none;
+  check_cluster_ips(spec, was, out);
   check_labels(member(spec, "selector"), spec_path / "selector", out);
   if (type == "ExternalName") {
     auto name = text_of(spec, "externalName");
@@ -196,7 +251,6 @@ void check_service(const json& tree, const json* old, field_errors& out) {
   check_balanced(spec, type, out);
   if (!old)
     return;
-  const auto& was = member(*old, "spec");
   if (auto cls = text_of(was, "loadBalancerClass"); type == "LoadBalancer"
                                                     && text_of(was, "type") == "LoadBalancer"
                                                     && cls != text_of(spec, "loadBalancerClass"))
@@ -205,11 +259,7 @@ void check_service(const json& tree, const json* old, field_errors& out) {
   if (needs_health_port(spec) && needs_health_port(was)
       && health_port_of(spec) != health_port_of(was))
     out.forbidden(spec_path / "healthCheckNodePort", "field is immutable");
-  auto had = text_of(was, "clusterIP");
-  if (type != "ExternalName" && text_of(was, "type") != "ExternalName" && !had.empty()
-      && had != text_of(spec, "clusterIP"))
-    out.invalid((spec_path / "clusterIPs")[0], json::array({text_of(spec, "clusterIP")}),
-                "may not change once set");
+  check_cluster_ips_stay(spec, was, out);
 }
 
 void check_endpoint_slice(const json& tree, const json* old, field_errors& out) {
@@ -226,9 +276,14 @@ void check_endpoint_slice(const json& tree, const json* old, field_errors& out) 
     const auto& addresses = member(endpoints[i], "addresses");
     if (addresses.empty())
       out.required(at, "must contain at least 1 address");
-    for (std::size_t a = 0; a < addresses.size() && type != "FQDN"; ++a)
-      if (auto why = ip_address(addresses[a].get<std::string>()); !why.empty())
-        out.invalid(at[a], addresses[a], why);
+    for (std::size_t a = 0; a < addresses.size() && type != "FQDN"; ++a) {
+      const auto address = addresses[a].get<std::string>();
+      if (auto why = ip_address(address); !why.empty())
+        out.invalid(at[a], address, why);
+      else if (type.starts_with("IPv") && type != name_of(family_of(address))
+               && (!old || member(*old, "endpoints") != endpoints)) // earlier versions took it
+        out.invalid(at[a], address, "must be a valid " + type + " address");
+    }
   }
   std::set<std::string> names;
   const auto& ports = member(tree, "ports");

@@ -5,5 +5,5 @@ troupe_test(unit_actors_api_pipeline
   ALONE certificates_test.cpp access_test.cpp custom_value_test.cpp
   USES api_pipeline api_admission LINKS nlohmann_json::nlohmann_json)
 troupe_test(unit_actors_api_indexes
-  SOURCES indexes_test.cpp ../admission/quota_count_test.cpp ../auth/node_pods_test.cpp
+  SOURCES indexes_test.cpp families_test.cpp ../admission/quota_count_test.cpp ../auth/node_pods_test.cpp
   USES api_pipeline api_admission LINKS nlohmann_json::nlohmann_json)

@@ -1,0 +1,155 @@
+// IPv6 and dual stack in the API: families.yaml, and what takes more than one Service.
+#include "actors/api/pipeline/keys.hpp"
+#include "config/base/ip_range.hpp"
+#include "tests/support/api_world.hpp"
+#include "tests/support/table.hpp"
+
+namespace troupe::pipeline {
+namespace {
+
+using support::json;
+
+struct family_world : support::api_world {
+  explicit family_world(const std::string& families) { have(families); }
+
+  /// "4", "6", "4 6" or "6 4".
+  void have(const std::string& families) {
+    auto range = [](char f) { return f == '4' ? "10.96.0.0/12" : "fd00:96::/112"; };
+    set.service_cidr = range(families.front());
+    set.second_service_cidr = families.size() > 1 ? range(families.back()) : "";
+    set.dns_address = ip_range::parse(set.service_cidr)->address(10);
+  }
+  static json service_with(const std::string& name, const json& spec) {
+    json out{{"metadata", {{"name", name}, {"namespace", "default"}}},
+             {"spec", {{"selector", {{"app", "a"}}}, {"ports", {{{"port", 80}}}}}}};
+    out["spec"].merge_patch(spec);
+    return out;
+  }
+  auto add(const std::string& name, const json& spec) {
+    return post("", "v1", "services", "default", service_with(name, spec));
+  }
+  auto change(const std::string& name, const json& spec) {
+    return patch("", "v1", "services", "default", name, api::patch_type::merge, {{"spec", spec}});
+  }
+  std::set<std::string> taken() {
+    std::set<std::string> out;
+    const auto prefix = cluster_ip_key("");
+    store.view()->scan({.prefix = prefix, .from = {}, .limit = 0}, [&](const store::record_ptr& r) {
+      out.emplace(std::string_view{r->key}.substr(prefix.size()));
+      return true;
+    });
+    return out;
+  }
+};
+
+/// As `gives` in the table.
+std::string families_in_short(const json& spec) {
+  auto out = spec.value("ipFamilyPolicy", "") + ' ';
+  for (const auto& name : spec.value("ipFamilies", json::array()))
+    out += name.get<std::string>().back();
+  out += ' ';
+  for (const auto& ip : spec.value("clusterIPs", json::array()))
+    out += ip == "None" ? '-' : name_of(family_of(ip.get<std::string>())).back();
+  return out;
+}
+
+TEST_CASE("families: of a Service, by what it asks for and what the cluster has") {
+  support::for_each_rule("actors/api/pipeline/families.yaml", 48, [](const json& row) {
+    family_world w{row["cluster"].get<std::string>()};
+    auto said = w.add("s", row["new"]);
+    if (row.contains("patch") || row.contains("put")) {
+      REQUIRE_MESSAGE(said.code == 201, said.text);
+      said = row.contains("put") ? w.put("", "v1", "services", w.service_with("s", row["put"]))
+                                 : w.change("s", row["patch"]);
+    }
+    if (row.contains("says")) {
+      CHECK(said.code == 422);
+      CHECK_MESSAGE(said.message().find(row["says"].get<std::string>()) != std::string::npos,
+                    said.text);
+    } else {
+      REQUIRE_MESSAGE(said.code < 300, said.text);
+      CHECK(families_in_short(said.body["spec"]) == row["gives"].get<std::string>());
+    }
+    auto stored = w.get("", "v1", "services", "default", "s").body["spec"];
+    std::set<std::string> has;
+    for (const auto& ip : stored["clusterIPs"])
+      if (ip != "None")
+        has.insert(ip.get<std::string>());
+    CHECK(w.taken() == has);
+    w.remove("", "v1", "services", "default", "s");
+    CHECK(w.taken().empty());
+  });
+}
+
+TEST_CASE("families: an IPv6 address is one address in all its spellings") {
+  family_world w{"6 4"};
+  CHECK(w.add("a", {{"clusterIP", "FD00:96:0::0050"}}).code == 201);
+  CHECK(w.taken() == std::set<std::string>{"fd00:96::50"});
+  CHECK(w.add("b", {{"clusterIP", "fd00:96::50"}}).message().find("already allocated")
+        != std::string::npos);
+  w.remove("", "v1", "services", "default", "a");
+  CHECK(w.taken().empty());
+}
+
+TEST_CASE("families: a full range refuses the Service, and the other range loses nothing") {
+  family_world w{"4 6"};
+  w.set.second_service_cidr = "fd00:96::/126";
+  const json both{{"ipFamilyPolicy", "PreferDualStack"}};
+  for (const auto* name : {"a", "b", "c"})
+    CHECK(w.add(name, both).code == 201);
+  CHECK(w.add("d", both).message().find("range is full") != std::string::npos);
+  CHECK(w.taken().size() == 6);
+  w.set.second_service_cidr = "fd00:96::/48";
+  CHECK(w.add("d", both).code == 201);
+}
+
+TEST_CASE("families: a Service stays as it is when a range comes or goes") {
+  family_world w{"4"};
+  w.add("early", {{"ipFamilyPolicy", "PreferDualStack"}});
+  w.have("4 6");
+  const json other{{"selector", {{"app", "b"}}}};
+  CHECK(families_in_short(w.change("early", other).body["spec"]) == "PreferDualStack 4 4");
+  CHECK(families_in_short(w.change("early", {{"ipFamilies", {"IPv4", "IPv6"}}}).body["spec"])
+        == "PreferDualStack 46 46");
+  w.add("late", {{"ipFamilyPolicy", "RequireDualStack"}});
+  w.have("4");
+  CHECK(families_in_short(w.change("late", other).body["spec"]) == "RequireDualStack 46 46");
+  CHECK(w.change("late", {{"ipFamilyPolicy", "SingleStack"}}).code == 200);
+  CHECK(w.taken().size() == 3);
+}
+
+TEST_CASE("families: a Node has a subnet of each, and may gain the second") {
+  family_world w{"4 6"};
+  auto set_subnets = [&](const json& all) {
+    return w
+      .patch("", "v1", "nodes", "", "n", api::patch_type::merge,
+             {{"spec", {{"podCIDR", all[0]}, {"podCIDRs", all}}}})
+      .code;
+  };
+  auto made = w.post("", "v1", "nodes", "",
+                     {{"metadata", {{"name", "n"}}}, {"spec", {{"podCIDR", "10.244.0.0/24"}}}});
+  CHECK(made.body["spec"]["podCIDRs"] == json::array({"10.244.0.0/24"}));
+  CHECK(set_subnets(json::array({"10.244.0.0/24", "10.244.1.0/24"})) == 422);
+  CHECK(set_subnets(json::array({"fd00::/64", "10.244.0.0/24"})) == 422);
+  CHECK(set_subnets(json::array({"10.244.0.0/24", "fd00::/64"})) == 200);
+  CHECK(set_subnets(json::array({"10.244.0.0/24", "fd01::/64"})) == 422);
+  CHECK(set_subnets(json::array({"10.244.0.0/24"})) == 422);
+}
+
+TEST_CASE("families: an EndpointSlice has addresses of its type") {
+  family_world w{"4 6"};
+  auto code_of = [&](const char* type, const char* address) {
+    return w
+      .post("discovery.k8s.io", "v1", "endpointslices", "default",
+            {{"metadata", {{"generateName", "s-"}}},
+             {"addressType", type},
+             {"endpoints", {{{"addresses", json::array({address})}}}}})
+      .code;
+  };
+  CHECK(code_of("IPv6", "fd00::1") == 201);
+  CHECK(code_of("IPv4", "fd00::1") == 422);
+  CHECK(code_of("IPv6", "10.0.0.1") == 422);
+}
+
+} // namespace
+} // namespace troupe::pipeline
