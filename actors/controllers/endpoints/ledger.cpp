@@ -9,8 +9,12 @@ namespace {
 
 /// What of a pod can change and shows in its endpoint.
 auto changeable(const views::pod& p) {
-  return std::tuple{std::string_view{p.meta.uid}, std::string_view{p.ip}, std::string_view{p.node},
-                    p.ready(), p.meta.deleted.has_value()};
+  return std::tuple{std::string_view{p.meta.uid},
+                    std::string_view{p.ip},
+                    std::string_view{p.second_ip},
+                    std::string_view{p.node},
+                    p.ready(),
+                    p.meta.deleted.has_value()};
 }
 
 } // namespace
@@ -59,6 +63,7 @@ void members::add_to(observed& o, const views::pod& p) {
   copy.node = p.node;
   copy.phase = p.phase;
   copy.ip = p.ip;
+  copy.second_ip = p.second_ip;
   copy.hostname = p.hostname;
   copy.subdomain = p.subdomain;
   copy.ports = p.ports;
@@ -169,6 +174,37 @@ void slice_ledger::planned(const observed& o, const control::actions& plan) {
       homeless_.erase(p.meta.name); // it lacks the Service's ports
 }
 
+slice_ledgers::slice_ledgers(const members::service_ptr& service)
+    : families_(service->families), each_(families_.size(), slice_ledger{service}) {}
+
+void slice_ledgers::put_pod(const std::string& name, const members::pod_ptr& pod, bool anyway) {
+  for (auto& one : each_)
+    one.put_pod(name, pod, anyway);
+}
+
+void slice_ledgers::put_slice(const std::string& name, const slice_ledger::slice_ptr& slice) {
+  const bool second = slice && each_.size() > 1 && slice->address_type == name_of(families_[1]);
+  each_.front().put_slice(name, second ? nullptr : slice);
+  if (each_.size() > 1)
+    each_.back().put_slice(name, second ? slice : nullptr);
+}
+
+control::actions slice_ledgers::plan(const observed& of,
+                                     const std::function<void(observed&)>& complete) {
+  control::actions out;
+  for (std::size_t i = 0; i < each_.size() && !out.full(); ++i) {
+    auto o = of;
+    o.family = i;
+    each_[i].show(o);
+    complete(o);
+    const auto own = plan_slices(o);
+    out.append(own);
+    if (!out.full()) // else some of it may be left out
+      each_[i].planned(o, own);
+  }
+  return out;
+}
+
 // -- Endpoints --------------------------------------------------------------------
 
 void legacy_ledger::put_pod(const std::string& name, const pod_ptr& pod, bool anyway) {
@@ -190,7 +226,7 @@ bool legacy_ledger::show(observed& o, const std::function<void(observed&)>& comp
   resolver pods{o};
   for (const auto& p : o.pods)
     if (auto r = pods.resolve(p); r && (!p.meta.deleted || o.service.publish_not_ready)) {
-      const rank now{!r->endpoint.ready, p.ip, p.meta.name};
+      const rank now{!r->endpoint.ready, r->endpoint.address, p.meta.name};
       note(now);
       ranks_.emplace(p.meta.name, now);
       order_.insert(now);

@@ -63,6 +63,24 @@ private:
   std::set<std::string> homeless_; // pods
 };
 
+/// One for each IP family of the Service. Slices of any other go to the first, which removes them.
+class slice_ledgers {
+public:
+  explicit slice_ledgers(const members::service_ptr& service);
+  [[nodiscard]] bool fits(const members::service_ptr& service) const {
+    return each_.front().fits(service);
+  }
+  void put_pod(const std::string& name, const members::pod_ptr& pod, bool anyway);
+  void put_slice(const std::string& name, const slice_ledger::slice_ptr& slice);
+
+  /// `of` has the Service and the seed. `complete(o)` adds what is known of the pods' nodes.
+  control::actions plan(const observed& of, const std::function<void(observed&)>& complete);
+
+private:
+  std::vector<ip_family> families_;
+  std::vector<slice_ledger> each_;
+};
+
 /// A plan gets the pods that fit into the Endpoints, and one more.
 class legacy_ledger : public members {
 public:

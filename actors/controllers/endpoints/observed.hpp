@@ -26,6 +26,8 @@ struct observed {
   std::map<std::string, std::string> zones{}; // of nodes, where they have one
   /// How many more slices it has. They are right and not empty, and `pods` leaves out their pods.
   std::size_t other_slices = 0;
+  /// Which of the Service's families is planned, as an index. Slices of another are removed.
+  std::size_t family = 0;
 };
 
 /// Endpoints that somebody else keeps, for a Service without a selector.

@@ -26,7 +26,7 @@ struct slice_family {
   const api::metadata& owner; // slices are named after it and go with it
   const char* owner_kind = "Service";
   api::string_map labels;
-  const char* address_type = "IPv4";
+  std::string_view address_type = "IPv4";
   bool placeholder = true; // without endpoints there is one empty slice
   std::size_t others = 0;  // slices of the family that are left as they are
 };
@@ -54,8 +54,8 @@ public:
 
   /// `o` must outlive it.
   explicit resolver(const observed& o);
-  /// Nullopt: the pod has no address or none of the ports, or has ended. Throws std::length_error
-  /// beyond `most_ports`.
+  /// Nullopt: the pod has no address of the family or none of the ports, or has ended. Throws
+  /// std::length_error beyond `most_ports`.
   std::optional<resolved> resolve(const views::pod& p);
 
 private:

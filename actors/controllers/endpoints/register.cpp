@@ -121,7 +121,7 @@ private:
       note_pod(c, of::nodes, o->meta, due);
   }
 
-  static void enter_own(endpoints::slice_ledger& to, const cache& c, const api::metadata& service,
+  static void enter_own(endpoints::slice_ledgers& to, const cache& c, const api::metadata& service,
                         const std::string& name) {
     auto o = c.get(of::endpoint_slices, service.ns, name);
     const auto* owner = o && is_managed_by(*o, endpoints::manager) ? o->meta.controller() : nullptr;
@@ -152,12 +152,8 @@ private:
     }
   }
 
-  actions decide(endpoints::slice_ledger& ledger, const cache&, endpoints::observed& o) {
-    ledger.show(o);
-    add_nodes(o);
-    auto out = endpoints::plan_slices(o);
-    ledger.planned(o, out);
-    return out;
+  actions decide(endpoints::slice_ledgers& ledger, const cache&, endpoints::observed& o) {
+    return ledger.plan(o, [&](endpoints::observed& with) { add_nodes(with); });
   }
   actions decide(endpoints::legacy_ledger& ledger, const cache& c, endpoints::observed& o) {
     if (!ledger.show(o, [&](endpoints::observed& with) { add_nodes(with); }))
@@ -199,8 +195,8 @@ registration endpoint_controller(const std::string& name, const resource& writes
 } // namespace
 
 registration endpoint_slice_controller(const dependencies& with) {
-  return endpoint_controller<endpoints::slice_ledger>("endpointslice", of::endpoint_slices,
-                                                      with.suspects, 1ms, 250ms);
+  return endpoint_controller<endpoints::slice_ledgers>("endpointslice", of::endpoint_slices,
+                                                       with.suspects, 1ms, 250ms);
 }
 
 registration endpoints_controller(const dependencies& with) {

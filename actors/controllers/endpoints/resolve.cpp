@@ -56,15 +56,16 @@ const std::vector<views::endpoint_port>& resolver::ports_of(const views::pod& p)
 }
 
 std::optional<resolved> resolver::resolve(const views::pod& p) {
-  if (p.ip.empty() || p.ended())
-    return std::nullopt;
   const auto& s = o_.service;
+  const auto& address = p.ip_of(s.families.at(o_.family));
+  if (address.empty() || p.ended())
+    return std::nullopt;
   bool suspect = !p.node.empty() && o_.suspects.contains(p.node);
   bool serving = p.ready() && !suspect;
   bool terminating = p.meta.deleted.has_value();
   resolved out{
     .ports = &ports_of(p),
-    .endpoint = {.address = p.ip,
+    .endpoint = {.address = address,
                  .ready = (s.publish_not_ready && !suspect) || (serving && !terminating),
                  .serving = serving,
                  .terminating = terminating,

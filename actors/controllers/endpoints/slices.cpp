@@ -111,7 +111,7 @@ control::create make(const slice_family& of, const std::string& name, const port
   auto body = content_json(all, endpoints);
   body["apiVersion"] = "discovery.k8s.io/v1";
   body["kind"] = "EndpointSlice";
-  body["addressType"] = of.address_type;
+  body["addressType"] = std::string{of.address_type};
   body["metadata"] = {
     {"name", name},
     {"generateName", meta.name + "-"},
@@ -226,9 +226,10 @@ control::actions plan_slices(const observed& o) {
       keep_out(o, endpoints);
   return settle({.owner = o.service.meta,
                  .labels = labels_of(o.service),
+                 .address_type = name_of(o.service.families.at(o.family)),
                  .placeholder = o.other_slices == 0,
                  .others = o.other_slices},
-                std::move(wanted), o.slices, o.seed);
+                std::move(wanted), o.slices, o.seed + o.family);
 }
 
 } // namespace troupe::endpoints

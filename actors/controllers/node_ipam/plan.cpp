@@ -1,90 +1,98 @@
 #include "actors/controllers/node_ipam/plan.hpp"
 
-#include <arpa/inet.h>
-#include <cstdlib>
-#include <optional>
+#include <nlohmann/json.hpp>
 
 namespace troupe::node_ipam {
 namespace {
 
-struct range {
-  std::uint32_t base = 0; // host byte order
-  int prefix = 0;
-};
-
-std::optional<range> parse(const std::string& cidr) {
-  auto slash = cidr.find('/');
-  in_addr a{};
-  if (slash == std::string::npos || inet_pton(AF_INET, cidr.substr(0, slash).c_str(), &a) != 1)
-    return std::nullopt;
-  range out{.base = ntohl(a.s_addr), .prefix = std::atoi(cidr.c_str() + slash + 1)};
-  if (out.prefix < 1 || out.prefix > 32)
-    return std::nullopt;
+/// Its first address in the upper bits, whatever the family.
+__uint128_t start_of(const ip_range& r) {
+  __uint128_t out = 0;
+  for (const auto byte : r.base)
+    out = (out << 8U) | byte;
   return out;
 }
 
-std::string text(std::uint32_t base, int prefix) {
-  in_addr a{.s_addr = htonl(base)};
-  char out[INET_ADDRSTRLEN];
-  inet_ntop(AF_INET, &a, out, sizeof(out));
-  return std::string{out} + "/" + std::to_string(prefix);
-}
+/// From the first address of a subnet of that prefix length to the one before the next subnet.
+__uint128_t span_of(int bits) { return bits >= 128 ? 0 : ~__uint128_t{0} >> bits; }
 
 } // namespace
 
 void subnets::note(const std::string& cidr, bool taken) {
-  auto r = parse(cidr);
+  const auto r = ip_range::parse(cidr);
   if (!r)
     return;
-  auto size = std::uint64_t{1} << (32 - r->prefix);
-  auto first = r->base & ~(size - 1);
-  for (auto [at, by] : {std::pair{first, taken ? 1 : -1}, std::pair{first + size, taken ? -1 : 1}})
-    if ((steps_[at] += by) == 0)
-      steps_.erase(at);
+  auto& steps = steps_.at(static_cast<std::size_t>(r->family));
+  auto step = [&](__uint128_t at, int by) {
+    if ((steps[at] += by) == 0)
+      steps.erase(at);
+  };
+  step(start_of(*r), taken ? 1 : -1);
+  if (const auto behind = start_of(*r) + span_of(r->bits) + 1;
+      behind != 0) // else its run has no end
+    step(behind, taken ? -1 : 1);
 }
 
-std::uint64_t subnets::first_free(std::uint64_t from, std::uint64_t size) const {
+std::optional<ip_range> subnets::first_free(const ip_range& all, int mask) const {
+  if (mask < all.bits || mask > width_of(all.family))
+    return std::nullopt;
+  const auto span = span_of(mask);
+  const auto last = start_of(all) + span_of(all.bits) - span; // where the last part starts
+  auto from = start_of(all);
   std::int64_t covering = 0;
-  for (auto [at, by] : steps_) {
-    if (covering == 0 && at >= from + size)
+  for (const auto& [at, by] : steps_.at(static_cast<std::size_t>(all.family))) {
+    if (covering == 0 && at > from + span)
       break;
     covering += by;
-    if (covering == 0 && at > from) // a run ends
-      from += (at - from + size - 1) / size * size;
+    if (covering != 0 || at <= from)
+      continue;
+    if (at > last) // a run ends
+      return std::nullopt;
+    from = (at + span) & ~span;
   }
-  return from;
+  if (covering != 0)
+    return std::nullopt;
+  ip_range out{.family = all.family, .base = {}, .bits = mask};
+  for (auto byte = out.base.rbegin(); byte != out.base.rend(); ++byte, from >>= 8U)
+    *byte = static_cast<std::uint8_t>(from);
+  return out;
+}
+
+bool waits(const std::string& first, const std::string& second,
+           const std::vector<pod_range>& ranges) {
+  return first.empty()
+         || (second.empty() && ranges.size() > 1 && family_of(first) == family_of(ranges[0].cidr));
 }
 
 control::actions plan(const observed& o) {
-  auto all = parse(o.cluster_cidr);
-  if (!all || o.node_mask < all->prefix || o.node_mask > 30)
-    return {};
-  auto count = std::uint64_t{1} << (o.node_mask - all->prefix);
-  auto size = std::uint64_t{1} << (32 - o.node_mask);
   auto taken = o.taken;
-  for (const auto& n : o.nodes)
+  for (const auto& n : o.nodes) {
     taken.note(n.pod_cidr, true);
+    taken.note(n.second_pod_cidr, true);
+  }
   control::actions out;
   for (const auto& n : o.nodes) {
-    if (!n.pod_cidr.empty() || n.meta.deleted)
+    if (n.meta.deleted || !waits(n.pod_cidr, n.second_pod_cidr, o.ranges))
       continue;
-    std::string chosen;
-    if (auto next = taken.first_free(all->base, size); next < all->base + count * size) {
-      chosen = text(static_cast<std::uint32_t>(next), o.node_mask);
-      taken.note(chosen, true);
+    auto has = n.pod_cidr.empty() ? std::vector<std::string>{} : std::vector{n.pod_cidr};
+    const auto had = has.size();
+    for (auto i = had; i < o.ranges.size() && has.size() == i; ++i) {
+      const auto& [cidr, mask] = o.ranges[i];
+      const auto all = ip_range::parse(cidr);
+      if (const auto free = all ? taken.first_free(*all, mask) : std::nullopt)
+        taken.note(has.emplace_back(free->cidr()), true);
+      else
+        out.push_back(control::emit{.about = control::at(control::of::nodes, n.meta),
+                                    .api_version = "v1",
+                                    .object_kind = "Node",
+                                    .what = control::emit::kind::warning,
+                                    .reason = "CIDRNotAvailable",
+                                    .message = "no subnet of " + cidr + " is free"});
     }
-    if (chosen.empty()) {
-      out.push_back(control::emit{.about = control::at(control::of::nodes, n.meta),
-                                  .api_version = "v1",
-                                  .object_kind = "Node",
-                                  .what = control::emit::kind::warning,
-                                  .reason = "CIDRNotAvailable",
-                                  .message = "no subnet of " + o.cluster_cidr + " is free"});
-      continue;
-    }
-    out.push_back(control::patch{.at = control::exactly(control::of::nodes, n.meta),
-                                 .body = R"({"spec":{"podCIDR":")" + chosen + R"(","podCIDRs":[")"
-                                         + chosen + "\"]}}"});
+    if (has.size() > had)
+      out.push_back(control::patch{
+        .at = control::exactly(control::of::nodes, n.meta),
+        .body = nlohmann::json{{"spec", {{"podCIDR", has.front()}, {"podCIDRs", has}}}}.dump()});
   }
   return out;
 }

@@ -2,6 +2,7 @@
 
 #include "actors/controllers/json.hpp"
 #include "config/api/peek.hpp"
+#include "config/base/ip_range.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -13,20 +14,19 @@ using nlohmann::json;
 constexpr const char* range_name = "kubernetes";
 
 std::string address_body(const observed& o) {
-  return json{
-    {"apiVersion", "networking.k8s.io/v1"},
-    {"kind", "IPAddress"},
-    {"metadata",
-     {{"name", o.ip},
-      {"labels",
-       {{"ipaddress.kubernetes.io/ip-family", o.ip.find(':') == o.ip.npos ? "IPv4" : "IPv6"},
-        {managed_by, manager}}}}},
-    {"spec",
-     {{"parentRef",
-       {{"group", ""},
-        {"resource", "services"},
-        {"namespace", o.service->ns},
-        {"name", o.service->name}}}}}}
+  return json{{"apiVersion", "networking.k8s.io/v1"},
+              {"kind", "IPAddress"},
+              {"metadata",
+               {{"name", o.ip},
+                {"labels",
+                 {{"ipaddress.kubernetes.io/ip-family", std::string{name_of(family_of(o.ip))}},
+                  {managed_by, manager}}}}},
+              {"spec",
+               {{"parentRef",
+                 {{"group", ""},
+                  {"resource", "services"},
+                  {"namespace", o.service->ns},
+                  {"name", o.service->name}}}}}}
     .dump();
 }
 
@@ -54,8 +54,11 @@ control::actions plan_range(const range_observed& o) {
                             .body = json{{"apiVersion", "networking.k8s.io/v1"},
                                          {"kind", "ServiceCIDR"},
                                          {"metadata", {{"name", range_name}}},
-                                         {"spec", {{"cidrs", {o.cidr}}}}}
+                                         {"spec", {{"cidrs", o.cidrs}}}}
                                       .dump()}};
+  if (!o.object->deleted && !o.listed.empty() && o.listed[0] == o.cidrs[0] && o.listed != o.cidrs)
+    return {control::patch{.at = control::at(ranges, *o.object), // a second has come or gone
+                           .body = json{{"spec", {{"cidrs", o.cidrs}}}}.dump()}};
   if (o.ready || o.object->deleted)
     return {};
   json ready{{"type", "Ready"},
@@ -73,8 +76,8 @@ std::vector<std::string> addresses_of(const api::object& service) {
                          nullptr, false);
   std::vector<std::string> out;
   for (const auto& ip : all)
-    if (ip.is_string() && ip != "None" && ip != "")
-      out.push_back(ip.get<std::string>());
+    if (auto one = ip_range::parse_address(ip.is_string() ? ip.get<std::string>() : ""))
+      out.push_back(one->text());
   return out;
 }
 

@@ -25,16 +25,17 @@ struct observed {
 };
 [[nodiscard]] control::actions plan(const observed& o);
 
-/// The cluster's own range: it is there and ready.
+/// The cluster's own ranges: the object is there, lists them and is ready.
 struct range_observed {
   instant now{};
-  std::string cidr; // serviceClusterIPRange
+  std::vector<std::string> cidrs; // the cluster's, the primary first
   std::optional<api::metadata> object{};
   bool ready = false;
+  std::vector<std::string> listed{}; // by the object
 };
 [[nodiscard]] control::actions plan_range(const range_observed& o);
 
-/// Addresses of a Service; none when it is headless or has none yet.
+/// Addresses of a Service, in their usual spelling; none when it is headless or has none yet.
 std::vector<std::string> addresses_of(const api::object& service);
 
 } // namespace troupe::service_addresses

@@ -1,6 +1,8 @@
 #include "actors/controllers/registrations.hpp"
 #include "actors/controllers/service_addresses/plan.hpp"
 #include "config/api/peek.hpp"
+#include "config/api/views/reader.hpp"
+#include "config/settings/families.hpp"
 #include "config/settings/master.hpp"
 
 namespace troupe::control {
@@ -50,12 +52,14 @@ registration service_addresses_controller(const dependencies& with) {
   };
   out.every = 1min; // and at once: the range is made though nothing speaks of it
   out.tick = [](const cache&, instant, keys& due) { due.insert(range_key); };
-  out.plan = [all, cidr = with.settings->net.service_cidr](const cache& c, const std::string& key,
-                                                           const moment& m) -> actions {
+  out.plan = [all, cidrs = settings::service_ranges(with.settings->net)](
+               const cache& c, const std::string& key, const moment& m) -> actions {
     if (key == range_key) {
-      range_observed o{.now = m.now, .cidr = cidr};
+      range_observed o{.now = m.now, .cidrs = cidrs};
       if (auto range = c.get(ranges, "", key)) {
         o.object = range->meta;
+        if (auto root = views::reader::of(*range))
+          o.listed = (*root)["spec"]["cidrs"].texts();
         o.ready = api::peek_raw(*range->body, {"status", "conditions"}).value_or("[]") != "[]";
       }
       return plan_range(o);

@@ -81,14 +81,20 @@ public:
     return out;
   }
   json status(bool ready) {
-    return {{"phase", "Running"},
-            {"podIP", "10." + std::to_string(version_ >> 16) + "."
-                        + std::to_string((version_ >> 8) & 255) + "."
-                        + std::to_string(version_ & 255)},
-            {"conditions",
-             {{{"type", "Ready"},
-               {"status", ready ? "True" : "False"},
-               {"lastTransitionTime", api::format_time(now)}}}}};
+    json out{{"phase", "Running"},
+             {"podIP", "10." + std::to_string(version_ >> 16) + "."
+                         + std::to_string((version_ >> 8) & 255) + "."
+                         + std::to_string(version_ & 255)},
+             {"conditions",
+              {{{"type", "Ready"},
+                {"status", ready ? "True" : "False"},
+                {"lastTransitionTime", api::format_time(now)}}}}};
+    if (const auto four = out["podIP"].get<std::string>(); dual_stack) { // some are older
+      out["podIPs"] = json::array({{{"ip", four}}});
+      if (!one_in(10))
+        out["podIPs"].push_back({{"ip", "fd00::" + four}});
+    }
+    return out;
   }
   /// Something that kubelets and users do to pods.
   void disturb_a_pod() {
@@ -144,6 +150,7 @@ public:
   std::uint64_t seed() const { return plans_; }
 
   instant now = instant{} + 1h;
+  bool dual_stack = false;
   suspects_ptr suspects = std::make_shared<suspects_board>();
 
 private:
@@ -389,17 +396,73 @@ TEST_CASE("ledgers: after any changes, a look at all pods finds slices and Endpo
   }
 }
 
-TEST_CASE("subnets: the first free one is the one that trying each finds") {
-  random_source random{1};
-  node_ipam::subnets all;
-  std::array<bool, 64> taken{};
-  for (int round = 0; round < 2000; ++round) {
-    auto i = random() % taken.size();
-    if (const bool now = random() % 30 != 0; std::exchange(taken.at(i), now) != now)
-      all.note("10.0." + std::to_string(i) + ".0/24", now);
-    auto first = static_cast<std::uint64_t>(std::ranges::find(taken, false) - taken.begin());
-    REQUIRE(all.first_free(10U << 24U, 256) == (10U << 24U) + first * 256);
+TEST_CASE("ledgers: each family of a Service has its slices, also while families come and go") {
+  bench b{endpoint_slice_controller, 7};
+  b.dual_stack = true;
+  b.put(of::services, {{"metadata", {{"name", "web"}}},
+                       {"spec", {{"selector", {{"app", "web"}}}, {"ports", {{{"port", 80}}}}}}});
+  for (int i = 0; i < 130; ++i)
+    add_endpoint(b, "p" + std::to_string(i));
+  const std::vector<std::vector<std::string>> orders{
+    {"IPv4"}, {"IPv6"}, {"IPv4", "IPv6"}, {"IPv6", "IPv4"}};
+  std::vector<std::string> families{"IPv4"};
+  for (int round = 0; round < 80; ++round) {
+    CAPTURE(round);
+    if (b.one_in(4))
+      b.merge(of::services, "web", {{"spec", {{"ipFamilies", families = orders[b.draw(4)]}}}});
+    disturb_endpoints(b, of::endpoint_slices, 130);
+    for (const std::size_t failing : {3, 0, 0})
+      b.perform(b.plan(), failing);
+    REQUIRE(b.plan().empty());
+    const auto o = all_endpoints(b);
+    std::multiset<std::string> wanted;
+    std::multiset<std::string> found;
+    for (const auto& p : o.pods)
+      for (const auto& address : {p.ip, p.second_ip})
+        if (const std::string type{name_of(family_of(address))};
+            !address.empty() && !p.ended() && std::ranges::count(families, type) > 0)
+          wanted.insert(type + address);
+    for (const auto& s : o.slices) {
+      REQUIRE(std::ranges::count(families, s.address_type) == 1);
+      for (const auto& e : s.endpoints)
+        found.insert(s.address_type + e.address);
+    }
+    REQUIRE(found == wanted);
   }
+}
+
+TEST_CASE("subnets: the first free one is the one that trying each finds") {
+  for (const auto& [text, mask] : {std::pair{"10.0.0.0/18", 24}, std::pair{"fd00::/58", 64},
+                                   std::pair{"255.255.255.0/24", 30}}) {
+    random_source random{1};
+    const auto range = *ip_range::parse(text);
+    node_ipam::subnets all;
+    all.note(range.family == ip_family::v4 ? "::/0" : "0.0.0.0/0", true);
+    std::array<bool, 64> taken{};
+    for (int round = 0; round < 2000; ++round) {
+      auto i = random() % taken.size();
+      if (const bool now = random() % 30 != 0; std::exchange(taken.at(i), now) != now)
+        all.note(range.part(i, mask)->cidr(), now);
+      auto first = static_cast<std::uint64_t>(std::ranges::find(taken, false) - taken.begin());
+      REQUIRE(all.first_free(range, mask) == range.part(first, mask));
+    }
+  }
+}
+
+TEST_CASE("subnets: a node gets one of each range that it lacks, while there are any") {
+  node_ipam::observed o{.nodes = {{.pod_cidr = "10.244.0.0/24", .second_pod_cidr = "fd00::/64"},
+                                  {.pod_cidr = "fd77::/64"},
+                                  {.pod_cidr = "10.244.2.0/24"},
+                                  {}},
+                        .ranges = {{"10.244.0.0/16", 24}, {"fd00::/63", 64}}};
+  std::vector<std::string> said;
+  for (const auto& a : node_ipam::plan(o))
+    said.push_back(std::holds_alternative<patch>(a)
+                     ? json::parse(std::get<patch>(a).body)["spec"]["podCIDRs"].dump()
+                     : std::get<emit>(a).message);
+  CHECK(said
+        == std::vector<std::string>{R"(["10.244.2.0/24","fd00:0:0:1::/64"])",
+                                    "no subnet of fd00::/63 is free", R"(["10.244.1.0/24"])"});
 }
 
 } // namespace

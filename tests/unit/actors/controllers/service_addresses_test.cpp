@@ -63,7 +63,7 @@ TEST_CASE(
 TEST_CASE("service addresses: the cluster's range is there and ready") {
   world w;
   auto rounds = tests::settle(w, [&] {
-    range_observed o{.now = w.now, .cidr = "10.96.0.0/12"};
+    range_observed o{.now = w.now, .cidrs = {"10.96.0.0/12"}};
     if (w.has(ranges, "", "kubernetes")) {
       o.object = w.get(ranges, "", "kubernetes").meta;
       o.ready = w.tree(ranges, "", "kubernetes").contains("status");
