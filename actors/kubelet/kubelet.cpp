@@ -19,6 +19,7 @@ std::shared_ptr<const node_facts> facts_of(const settings& with) {
   auto out = std::make_shared<node_facts>();
   out->name = with.node.name;
   out->address = with.node.address;
+  out->second_address = with.node.second_address;
   out->log_root = with.pod_logs.empty() ? with.data_dir + "/logs/pods" : with.pod_logs;
   out->pods_root = with.data_dir + "/pods";
   out->cgroup_root = with.cgroup_root;

@@ -1,5 +1,7 @@
 #include "runtime/fake/driver.hpp"
 
+#include "config/base/ip_range.hpp"
+
 #include <algorithm>
 #include <map>
 #include <set>
@@ -321,6 +323,16 @@ private:
              : "10.88." + std::to_string(n / 250 % 250) + "." + std::to_string(n % 250 + 2);
   }
 
+  std::vector<std::string> addresses() {
+    const auto four = address();
+    std::vector<std::string> out;
+    if (with_.ipv4)
+      out.push_back(four);
+    if (auto six = with_.ipv6 ? ip_range::parse_address("fd00:88::" + four) : std::nullopt)
+      out.push_back(six->text());
+    return out;
+  }
+
   result<std::string> add_sandbox(const runtime::sandbox_config& config) {
     for (const auto& old : look(config.pod.uid).sandboxes)
       if (old.attempt == config.attempt)
@@ -338,7 +350,7 @@ private:
                    .node_network = config.namespaces.network == runtime::namespace_mode::node,
                    .labels = config.labels};
     if (!made.status.node_network)
-      made.status.ips = {address()};
+      made.status.ips = addresses();
     return id;
   }
 

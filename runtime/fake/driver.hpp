@@ -41,6 +41,9 @@ struct options {
   std::function<runtime::exec_outcome(const std::string& container,
                                       const std::vector<std::string>& command)>
     exec;
+  /// Which addresses a sandbox gets. That of IPv6 is made of that of IPv4.
+  bool ipv4 = true;
+  bool ipv6 = false;
 };
 
 class driver : public runtime::driver {

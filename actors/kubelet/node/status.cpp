@@ -274,8 +274,9 @@ json node_status(const node_settings& settings, const node_reading& r, const jso
                {"operatingSystem", "linux"},
                {"architecture", r.machine.architecture}};
   auto addresses = json::array();
-  if (!settings.address.empty())
-    addresses.push_back({{"type", "InternalIP"}, {"address", settings.address}});
+  for (const auto& one : {settings.address, settings.second_address})
+    if (!one.empty())
+      addresses.push_back({{"type", "InternalIP"}, {"address", one}});
   addresses.push_back({{"type", "Hostname"}, {"address", settings.name}});
   json out{{"capacity", resource_list(capacity_of(r.machine), settings.max_pods)},
            {"allocatable", resource_list(allocatable_of(settings, r.machine), settings.max_pods)},

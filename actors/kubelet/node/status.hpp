@@ -30,6 +30,7 @@ struct node_settings {
   duration soft_pod_grace{};  // evictionMaxPodGracePeriod
   duration transition = 5min; // a condition of pressure outlasts its cause so long
   bool holds_pods = true;     // enforceNodeAllocatable
+  std::string second_address{}; // dual stack: of the other family
   bool operator==(const node_settings&) const = default;
 };
 

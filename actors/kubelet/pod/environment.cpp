@@ -1,5 +1,6 @@
 #include "actors/kubelet/pod/environment.hpp"
 
+#include "actors/kubelet/pod/addresses.hpp"
 #include "config/api/quantity.hpp"
 
 #include <nlohmann/json.hpp>
@@ -96,7 +97,8 @@ void add_service(const service& s, variables& out) {
     return text;
   };
   auto url = [&](const service_port& port) {
-    return lower(port.protocol) + "://" + s.address + ":" + std::to_string(port.port);
+    return lower(port.protocol) + "://"
+           + with_port(s.address, static_cast<std::uint16_t>(port.port));
   };
   out.emplace_back(name + "_PORT", url(first));
   for (const auto& port : s.ports) {
@@ -155,7 +157,7 @@ result<std::string> field_of(const pod& p, std::string_view path, const surround
     {"spec.nodeName", around.node},
     {"spec.serviceAccountName", p.service_account},
     {"status.hostIP", around.host_address},
-    {"status.hostIPs", around.host_address},
+    {"status.hostIPs", joined(host_addresses(around.host_address, around.second_host_address))},
     {"status.podIP", around.addresses.empty() ? std::string() : around.addresses.front()},
     {"status.podIPs", joined(around.addresses)},
   };

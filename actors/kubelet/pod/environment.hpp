@@ -49,6 +49,7 @@ struct surroundings {
   std::string host_address;
   std::vector<std::string> addresses; // the pod's
   amounts allocatable;                // of the node: what a missing limit stands for
+  std::string second_host_address{};  // dual stack
 };
 
 /// A value of the pod by its path ("metadata.labels['app']"); invalid when there is no such field.

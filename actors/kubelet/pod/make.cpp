@@ -1,6 +1,7 @@
 #include "actors/kubelet/pod/make.hpp"
 
 #include "actors/kubelet/node/status.hpp"
+#include "actors/kubelet/pod/addresses.hpp"
 #include "actors/kubelet/pod/huge_pages.hpp"
 #include "config/base/dns_names.hpp"
 
@@ -213,7 +214,7 @@ std::string hosts_text(const pod& p, const node_facts& node,
   auto name = hostname_of(p, node);
   auto full = full_hostname_of(p, node);
   full += full.empty() ? "" : "\t";
-  for (const auto& address : addresses)
+  for (const auto& address : pod_addresses(addresses, node.address))
     out += address + "\t" + full + name + "\n";
   if (p.host_network) // below what the node's own file says
     out.clear();
@@ -288,9 +289,10 @@ namespace {
 
 /// Adds its variables, and all that is expanded with them.
 result<void> add_expanded(const container_inputs& in, allowance& room, made_container& to) {
-  surroundings around{in.node.name, in.node.address, in.addresses, in.node.allocatable};
+  surroundings around{in.node.name, in.node.address, pod_addresses(in.addresses, in.node.address),
+                      in.node.allocatable, in.node.second_address};
   if (in.p.host_network)
-    around.addresses = {in.node.address};
+    around.addresses = host_addresses(in.node.address, in.node.second_address);
   OR_RETURN(auto env, environment_of(in.p, in.c, in.known, in.services, around, room));
   const expansion expand{.own = env, .room = room};
   for (const auto& word : in.c.command) {

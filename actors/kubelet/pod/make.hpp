@@ -32,6 +32,7 @@ struct node_facts {
   amounts allocatable;
   std::vector<std::int64_t> page_sizes; // bytes of each kind of huge pages that the machine knows
   std::vector<std::uint16_t> own_ports; // TCP ports of Troupe on this machine: for no hostPort
+  std::string second_address{};         // dual stack: of the other family
 };
 
 std::string log_directory(const pod& p, const node_facts& node);

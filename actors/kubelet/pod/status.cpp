@@ -1,5 +1,6 @@
 #include "actors/kubelet/pod/status.hpp"
 
+#include "actors/kubelet/pod/addresses.hpp"
 #include "config/api/quantity.hpp"
 
 #include <nlohmann/json.hpp>
@@ -124,15 +125,16 @@ public:
 
 private:
   void add_addresses(json& out) const {
-    if (!place_.address.empty()) {
-      out["hostIP"] = place_.address;
-      out["hostIPs"] = json::array({{{"ip", place_.address}}});
-    }
+    const auto of_host = host_addresses(place_.address, place_.second_address);
+    if (!of_host.empty())
+      out["hostIP"] = of_host.front();
+    for (const auto& ip : of_host)
+      out["hostIPs"].push_back({{"ip", ip}});
     std::vector<std::string> ips;
     if (const auto* sandbox = current(seen_))
-      ips = sandbox->ips;
-    if (pod_.host_network && !place_.address.empty() && !seen_.sandboxes.empty())
-      ips = {place_.address};
+      ips = pod_addresses(sandbox->ips, place_.address);
+    if (pod_.host_network && !of_host.empty() && !seen_.sandboxes.empty())
+      ips = of_host;
     auto over = pod_.meta.deleted || phase_ == "Succeeded" || phase_ == "Failed";
     if (ips.empty() && over && before_.is_object() && before_.contains("podIPs")) {
       out["podIP"] = before_.value("podIP", ""); // where it was still answers questions

@@ -18,6 +18,7 @@ inline constexpr std::string_view passing_conditions[] = {"PodResizePending", "P
 struct node_place {
   std::string address;                // the node's
   std::string runtime = "containerd"; // the scheme of container ids
+  std::string second_address{};       // the node's of the other family
 };
 
 /// `before` is the status that stands in the API (null or an object): conditions that did not

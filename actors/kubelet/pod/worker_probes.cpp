@@ -1,4 +1,5 @@
 // How a worker probes its containers and runs their hooks.
+#include "actors/kubelet/pod/addresses.hpp"
 #include "actors/kubelet/pod/worker_state.hpp"
 
 #include <algorithm>
@@ -20,7 +21,7 @@ std::string address_of(pointer self, const std::string& wanted) {
   const auto* sandbox = current(s.seen);
   if (sandbox == nullptr || sandbox->ips.empty())
     return s.with->node->address;
-  return sandbox->ips.front();
+  return pod_addresses(sandbox->ips, s.with->node->address).front();
 }
 
 void check(pointer self, runtime::net_check what, outcome then) {

@@ -222,7 +222,8 @@ void tell_status(pointer self, const plan& next) {
     return;
   }
   auto status =
-    status_of(s.spec, s.seen, s.known, next, {s.with->node->address, s.with->runtime_name},
+    status_of(s.spec, s.seen, s.known, next,
+              {s.with->node->address, s.with->runtime_name, s.with->node->second_address},
               status_before(s), self->now());
   std::string text;
   api::append_tree(text, status);

@@ -10,6 +10,7 @@
 #include "actors/kubelet/server/backends.hpp"
 #include "actors/kubelet/server/streams.hpp"
 #include "config/api/peek.hpp"
+#include "config/api/views/reader.hpp"
 #include "runtime/stream/log_reader.hpp"
 
 #include <nlohmann/json.hpp>
@@ -300,17 +301,27 @@ void pass_on(server_pointer self, const asked& m, const backend_request& wanted)
                    }});
 }
 
+bool has_pod_ip(const api::object& pod, const std::string& address) {
+  const auto root = views::reader::of(pod);
+  bool found = root && (*root)["status"]["podIP"].view() == address;
+  if (root)
+    (*root)["status"]["podIPs"].each(
+      [&](views::reader one) { found = found || one["ip"].view() == address; });
+  return found;
+}
+
 /// Only to what this node answers for.
 void serve_proxied(server_pointer self, const asked& m) {
   auto wanted = parse_backend_request(m.what->target);
   if (!wanted)
     return m.to.answer(http::failure_response(wanted.error()));
-  if (wanted->to.address == self->state.with.node->address)
+  if (const auto& node = *self->state.with.node;
+      wanted->to.address == node.address || wanted->to.address == node.second_address)
     return pass_on(self, m, *wanted);
   self->ask(self->state.with.manager, find_pods{}, ask_deadline)
     .then([self, m, wanted = *wanted](const result<found_pods>& r) {
       auto here = r && std::ranges::any_of(r->all, [&](const api::object_ptr& pod) {
-                    return api::peek_text(*pod->body, {"status", "podIP"}) == wanted.to.address;
+                    return has_pod_ip(*pod, wanted.to.address);
                   });
       if (!here)
         return fail(m.to, reason::unavailable, "no pod of this node has that address");
