@@ -1,5 +1,7 @@
 #include "actors/names/start.hpp"
 
+#include "config/settings/families.hpp"
+
 #include <iterator>
 #include <sstream>
 
@@ -68,11 +70,14 @@ result<started> start_server(const settings::node& with) {
   auto domain = dns::parse_name(with.net.dns_domain);
   if (!domain)
     return without("clusterDomain is no DNS name");
-  if (dns::packed_address(with.address).size() != 4)
-    return without("set nodeIP to an IPv4 address of this machine");
+  const auto family = family_of(with.net.dns_address); // no rule leads from one to the other
+  const auto address = settings::of_family({with.address, with.second_address}, family);
+  if (address.empty())
+    return without("set nodeIP or secondaryNodeIP to an " + std::string{name_of(family)}
+                   + " address of this machine");
   auto seconds = [](duration d) { return static_cast<std::uint32_t>(d / 1s); };
   dns::server_options options{
-    .address = with.address,
+    .address = address,
     .port = with.dns_port,
     .pods = with.net.pod_cidr,
     .own = {dns::lowered(*domain), with.net.dns_address, seconds(with.dns_ttl)},
@@ -87,7 +92,7 @@ result<started> start_server(const settings::node& with) {
   if (!server)
     return without(server.error().message);
   out.server = *server;
-  out.routes = routes_to({with.address, out.server->port()}, with.net);
+  out.routes = routes_to({address, out.server->port()}, with.net);
   for (const auto& [within, servers] : forwarded)
     out.server->forward(within, servers);
   return out;

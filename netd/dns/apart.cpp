@@ -1,6 +1,7 @@
 // The node's end: the sockets, and the process that serves them.
 #include "netd/dns/apart.hpp"
 
+#include "config/base/ip_range.hpp"
 #include "netd/dns/orders.hpp"
 
 #include <condition_variable>
@@ -107,7 +108,9 @@ private:
 
 result<std::shared_ptr<server_apart>> server_apart::start(const server_options& with,
                                                           const std::string& meeting) {
-  OR_RETURN(auto taken, apart::take_over(server_kind, {with.address, with.port}, meeting));
+  // An IPv6 address cannot be bound otherwise while the kernel still looks for a duplicate.
+  const apart::place at{with.address, with.port, family_of(with.address) == ip_family::v6};
+  OR_RETURN(auto taken, apart::take_over(server_kind, at, meeting));
   owned_fd memory{memfd_create("counters", MFD_CLOEXEC)};
   auto* counted = ftruncate(memory.get(), sizeof(counters)) != 0
                     ? MAP_FAILED

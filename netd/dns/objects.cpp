@@ -27,6 +27,9 @@ std::optional<service> read_service(views::reader root) {
   if (auto address = packed_address(target); !address.empty()) {
     out.addresses.push_back(std::move(address));
     out.borrowed = external;
+    if (const auto all = spec["clusterIPs"].texts(); !external && all.size() > 1)
+      if (auto second = packed_address(all[1]); !second.empty())
+        out.addresses.push_back(std::move(second));
   } else if (external) {
     out.alias = parse_name(target);
     if (!out.alias)

@@ -1,9 +1,9 @@
 #include "netd/dns/server.hpp"
 
+#include "config/base/ip_range.hpp"
 #include "netd/dns/exchange.hpp"
 
 #include <boost/asio/executor_work_guard.hpp>
-#include <boost/asio/ip/network_v4.hpp>
 #include <boost/asio/ip/udp.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -96,10 +96,10 @@ public:
   /// Throws Asio's system_error.
   threaded_server(const server_options& with, int datagrams, int streams, counters& counted)
       : resolver_(with.own, with.others)
-      , pods_(asio::ip::make_network_v4(with.pods).hosts())
-      , acceptor_(loop_, tcp::v4(), streams)
+      , pods_(ip_range::parse(with.pods))
+      , acceptor_(loop_, family_of(with.address) == ip_family::v6 ? tcp::v6() : tcp::v4(), streams)
       , at_(acceptor_.local_endpoint())
-      , udp_(loop_, udp::v4(), datagrams)
+      , udp_(loop_, at_.address().is_v6() ? udp::v6() : udp::v4(), datagrams)
       , counted_(counted) {
     udp_.non_blocking(true);
     thread_ = std::thread{[this] { loop_.run(); }};
@@ -153,8 +153,10 @@ private:
   }
 
   bool admits(const asio::ip::address& who) const {
-    return resolver_.names.complete() || who == at_.address()
-           || pods_.find(who.to_v4()) != pods_.end();
+    if (resolver_.names.complete() || who == at_.address())
+      return true;
+    const auto one = ip_range::parse_address(who.to_string());
+    return one && pods_ && pods_->holds(*one);
   }
 
   void serve_datagram(std::string_view query, const udp::endpoint& from) {
@@ -298,7 +300,7 @@ private:
   asio::executor_work_guard<asio::io_context::executor_type> busy_{loop_.get_executor()};
   resolver resolver_;
   upstreams upstreams_;
-  asio::ip::address_v4_range pods_;
+  std::optional<ip_range> pods_;
   tcp::acceptor acceptor_;
   tcp::endpoint at_;
   udp::socket udp_;
@@ -324,7 +326,7 @@ result<std::unique_ptr<server>> server::make(const server_options& with, int udp
   try {
     return std::unique_ptr<server>{std::make_unique<threaded_server>(with, udp, tcp, counted)};
   } catch (const boost::system::system_error& why) {
-    return system_failure("listen for DNS at " + with.address + ':' + std::to_string(with.port),
+    return system_failure("listen for DNS at " + with_port(with.address, with.port),
                           why.code().value());
   }
 }

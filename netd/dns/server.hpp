@@ -11,7 +11,7 @@
 namespace troupe::dns {
 
 struct server_options {
-  std::string address;    // IPv4, of this machine
+  std::string address;    // of this machine, in the family of `own.address`
   std::uint16_t port = 0; // 0: any that is free
   /// A CIDR. The node's rules keep strangers away from the port, but they too wait for the
   /// Services: until those are known, only this network and `address` get answers.

@@ -105,7 +105,9 @@ public:
       return;
     constexpr std::size_t head = 12;   // bytes of a record before its data, at least
     constexpr std::size_t pointer = 2; // to which a name in the data may be compressed
-    bytes_ += head + (type == record_type::srv || type == record_type::a ? data.size() : pointer);
+    const bool whole =
+      type == record_type::srv || type == record_type::a || type == record_type::aaaa;
+    bytes_ += head + (whole ? data.size() : pointer);
     found_.records.push_back({asked_.about, type, ttl_, data});
   }
   void add_address(const std::string& address) {

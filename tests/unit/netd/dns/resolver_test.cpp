@@ -32,6 +32,8 @@ struct cluster : resolver {
     names.apply(services_in(
       {object("web", "",
               R"("spec":{"clusterIP":"10.96.0.80","ports":[{"name":"http","port":80}]})"),
+       object("both", "",
+              R"("spec":{"clusterIP":"fd00:96::5","clusterIPs":["fd00:96::5","10.96.0.5"]})"),
        object("db", "", headless), object("empty", "", headless), object("six", "", headless),
        alias("inner", "web" + here), alias("outer", "www.test"), alias("circle", "circle" + here),
        alias("number", "192.0.2.1")},
@@ -75,6 +77,10 @@ TEST_CASE("dns: the names of a cluster") {
   for (const auto& r : std::vector<row>{
          {"WEB.ns.svc.Cluster.local", type::a, {ip("10.96.0.80")}},
          {"web" + here, type::aaaa, {}},
+         {"both" + here, type::aaaa, {ip("fd00:96::5")}},
+         {"both" + here, type::a, {ip("10.96.0.5")}},
+         {"both" + here, type::srv, {srv(0, "both")}},
+         {"5.0.96.10.in-addr.arpa", type::ptr, {host("both")}},
          {"nobody" + here, type::a, {}, none},
          {"web.ns" + here, type::a, {}, none},
          {"web" + here + ".lan", type::a, {}, none},
