@@ -30,12 +30,14 @@ struct endpoint_count {
 
 endpoint_count count_endpoints(const facts& f, const json& service) {
   endpoint_count out;
+  std::set<std::string> pods; // one that has two addresses stands in two slices
   for (const auto* slice : all(f, "endpointslices", namespace_of(service)))
     if (text(*slice, {"metadata", "labels", "kubernetes.io/service-name"}) == name_of(service))
       for (const auto& e : list(*slice, {"endpoints"}))
-        ++(at(e, {"conditions", "ready"}).is_null() || flag(e, {"conditions", "ready"})
-             ? out.ready
-             : out.unready);
+        if (auto uid = text(e, {"targetRef", "uid"}); uid.empty() || pods.insert(uid).second)
+          ++(at(e, {"conditions", "ready"}).is_null() || flag(e, {"conditions", "ready"})
+               ? out.ready
+               : out.unready);
   return out;
 }
 
@@ -169,6 +171,20 @@ std::optional<finding> service_late(const facts& f, const json& o) {
   std::erase_if(pods, [](const json* p) { return !holds(*p, "Ready") || is_deleted(*p); });
   if (is_external(o) || pods.empty() || count_endpoints(f, o).ready > 0)
     return std::nullopt;
+  const auto& families = list(o, {"spec", "ipFamilies"});
+  auto fits = [&](const json* p) {
+    const auto& ips = list(*p, {"status", "podIPs"});
+    return ips.empty() || std::any_of(ips.begin(), ips.end(), [&](const json& one) {
+             return (text(one, {"ip"}).find(':') != std::string::npos) == (families[0] == "IPv6");
+           });
+  };
+  if (families.size() == 1 && std::ranges::none_of(pods, fits))
+    return finding{
+      .says = "has no endpoints: its ready pods have no address of its IP family",
+      .evidence = {"spec.ipFamilies: " + families.dump(),
+                   name_of(*pods.front()) + " has " + text(*pods.front(), {"status", "podIP"})},
+      .change = {"replace pods that are older than the cluster's second range",
+                 "their nodes need both ranges in clusterCIDR"}};
   return finding{
     .says = "has ready pods, and no endpoints have been made of them yet",
     .evidence = {"ready: " + name_of(*pods.front()) + ", for "

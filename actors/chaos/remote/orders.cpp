@@ -52,11 +52,13 @@ void remote_world::find_masters() {
   std::size_t open = 0;
   for (const auto& m : told.value("masters", json::array())) {
     const auto address = m.value("address", "");
-    door own{.master = m.value("name", ""),
-             .client = std::make_shared<http::client>(
-               http::client_settings{.host = address.substr(0, address.rfind(':')),
-                                     .port = told.value("api_port", with_.server.port)},
-               with_.tls, threads_)};
+    auto host = address.substr(0, address.rfind(':'));
+    std::erase_if(host, [](char c) { return c == '[' || c == ']'; });
+    door own{
+      .master = m.value("name", ""),
+      .client = std::make_shared<http::client>(
+        http::client_settings{.host = host, .port = told.value("api_port", with_.server.port)},
+        with_.tls, threads_)};
     ++open;
     send(*own.client, request_of(status), status.deadline,
          [this, own, &open](const result<answer>& said) {

@@ -1,5 +1,7 @@
 #include "actors/main/address/choice.hpp"
 
+#include "config/base/ip_range.hpp"
+
 #include <algorithm>
 #include <array>
 #include <sstream>
@@ -82,6 +84,25 @@ std::optional<sighting> sight(const std::string& address, const machine& now) {
   auto source = std::ranges::find(now.addresses, now.default_source, &host::assigned::address);
   return sighting{address, found->prefix, found->interface,
                   source != now.addresses.end() && source->interface == found->interface};
+}
+
+std::string second_address(const std::string& address, const std::string& current,
+                           const machine& now) {
+  const auto own = sight(address, now);
+  const host::assigned* best = nullptr;
+  auto order = [](const host::assigned& a) { // those without an end first
+    return std::pair{a.lifetime != host::assigned{}.lifetime, ip_range::parse(a.address)};
+  };
+  for (const auto& a : now.addresses) {
+    if (!own || a.interface != own->interface || family_of(a.address) == family_of(address))
+      continue;
+    if (a.address == current)
+      return current;
+    if (is_lasting(a) && !a.passing && !a.secondary && !a.address.starts_with("169.254.")
+        && (best == nullptr || order(a) < order(*best)))
+      best = &a;
+  }
+  return best == nullptr ? std::string{} : best->address;
 }
 
 choice choose(const std::string& address, const history& past, const machine& now,

@@ -43,6 +43,11 @@ struct machine {
 /// None: the machine does not have it.
 std::optional<sighting> sight(const std::string& address, const machine& now);
 
+/// A node's address of the other family than `address`, from the interface that has that. It is
+/// `current` while the interface has it, else one that lasts, the lowest. Empty: there is none.
+std::string second_address(const std::string& address, const std::string& current,
+                           const machine& now);
+
 struct choice {
   enum class verdict : std::uint8_t {
     here,    // the machine has it

@@ -3,6 +3,7 @@
 #include "actors/main/address/masters_file.hpp"
 #include "actors/main/address/rounds.hpp"
 #include "config/pki/files.hpp"
+#include "config/settings/families.hpp"
 #include "config/settings/settings.hpp"
 
 #include <algorithm>
@@ -130,6 +131,23 @@ follower::follower(settings::master& with, bool stored) : setting_("advertiseAdd
 
 follower::follower(settings::node& with, bool stored) : of_node_(true), setting_("nodeIP") {
   settle(with, stored);
+  const auto other = family_of(with.address) == ip_family::v4 ? ip_family::v6 : ip_family::v4;
+  // Never in an IPv4 cluster: a released master would call the kubelet at the last address.
+  if (with.second_address.empty() && !address_.empty() && settings::has_family(with.net, other)
+      && settings::has_family(with.net, ip_family::v6))
+    second_ = with.second_address = second_address(address_, {}, survey(address_).value_or({}));
+}
+
+/// A router's advertisement may bring it long after the start, and a new prefix another.
+bool follower::second_has_changed() {
+  if (!second_ || !follows_)
+    return false;
+  const auto seen = survey(address_);
+  if (!seen || !sight(address_, *seen) || second_address(address_, *second_, *seen) == *second_)
+    second_differs_since_.reset();
+  else if (!second_differs_since_)
+    second_differs_since_ = uptime();
+  return second_differs_since_ && uptime() - *second_differs_since_ >= short_absence;
 }
 
 template <class T> void follower::settle(T& with, bool stored) {
@@ -230,6 +248,11 @@ bool follower::look() {
   if (now.is == verdict::take || back) {
     std::cerr << "troupe: this machine has the address " << now.next.address
               << " now; this process starts again" << std::endl;
+    restart_ = true;
+  } else if (second_has_changed()) {
+    std::cerr << "troupe: this machine's address of the other IP family has changed; this process "
+                 "starts again"
+              << std::endl;
     restart_ = true;
   }
   std::lock_guard guard{lock_};

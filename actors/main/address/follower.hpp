@@ -30,6 +30,7 @@ public:
 private:
   template <class T> void settle(T& with, bool stored);
   choice decide();
+  bool second_has_changed();
   void note(const sighting& now);
   void complain(std::string reason, std::string found, std::string fix, bool unfit = false);
 
@@ -38,6 +39,8 @@ private:
   std::string setting_; // its key
   std::string file_;
   std::string address_; // empty: there is nothing to follow
+  std::optional<std::string> second_; // a node's of the other family, if it is left to us to find
+  std::optional<duration> second_differs_since_;
   history past_;
   bool noted_ = true; // past_ is in the file
   bool here_at_start_ = false;

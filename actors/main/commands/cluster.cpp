@@ -138,7 +138,7 @@ result<void> cluster_client::discover(const std::string& data_dir) {
       .port = n.value(json::json_pointer("/status/daemonEndpoints/kubeletEndpoint/Port"),
                       std::uint16_t{10250})};
     for (const auto& a : n.value(json::json_pointer("/status/addresses"), json::array()))
-      if (a.value("type", "") == "InternalIP")
+      if (a.value("type", "") == "InternalIP" && p.address.empty())
         p.address = a.value("address", "");
     state_.processes.push_back(std::move(p));
   }

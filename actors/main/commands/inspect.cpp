@@ -4,6 +4,7 @@
 #include "actors/main/commands/cluster.hpp"
 #include "actors/main/program.hpp"
 #include "actors/main/up/control.hpp"
+#include "config/base/ip_range.hpp"
 #include "config/base/printable.hpp"
 #include "config/base/process_names.hpp"
 
@@ -80,7 +81,7 @@ json gather(cluster_client& cluster) {
     if (p.kind == "balancer") {
       out["balancers"].push_back({{"name", p.name},
                                   {"pid", p.pid},
-                                  {"address", p.address + ":" + std::to_string(p.port)},
+                                  {"address", with_port(p.address, p.port)},
                                   {"restarts", p.restarts}});
       continue;
     }

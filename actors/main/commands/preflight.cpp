@@ -9,6 +9,7 @@
 #include "actors/main/program.hpp"
 #include "actors/main/upkeep/machine.hpp"
 #include "config/base/printable.hpp"
+#include "config/settings/families.hpp"
 #include "runtime/preflight/judge.hpp"
 #include "runtime/preflight/survey.hpp"
 
@@ -69,13 +70,14 @@ std::optional<preflight::finding> judge_ranges(const settings::networks& net, bo
 std::optional<preflight::finding> judge_leftovers(const settings::networks& net) {
   if (const auto here = host::survey_surroundings())
     for (const auto& way : here->of_other_pods)
-      if (!host::collisions(net.pod_cidr, {.routes = {way}}).empty())
-        return preflight::finding{
-          preflight::verdict::fail,
-          "clusterCIDR " + net.pod_cidr + " collides with " + way.to + " on "
-            + printable_line(way.interface) + ", which belongs to another cluster's pods",
-          "stop that cluster, then reboot or: ip link delete " + printable_line(way.interface),
-          "ranges"};
+      for (const auto& pods : settings::pod_ranges(net))
+        if (!host::collisions(pods, {.routes = {way}}).empty())
+          return preflight::finding{
+            preflight::verdict::fail,
+            "clusterCIDR " + pods + " collides with " + way.to + " on "
+              + printable_line(way.interface) + ", which belongs to another cluster's pods",
+            "stop that cluster, then reboot or: ip link delete " + printable_line(way.interface),
+            "ranges"};
   return std::nullopt;
 }
 
@@ -123,6 +125,11 @@ preflight_findings(const common_options& common, std::string role, const given_s
     out.push_back(std::move(*ranges));
   if (auto left = wanted.pod_network ? judge_leftovers(net) : std::nullopt)
     out.push_back(std::move(*left));
+  if (std::error_code ignored; wanted.pod_network && settings::has_family(net, ip_family::v6)
+                               && !std::filesystem::exists("/proc/sys/net/ipv6", ignored))
+    out.push_back({preflight::verdict::fail,
+                   "pods have IPv6 addresses, and this kernel has no IPv6",
+                   "boot it without ipv6.disable=1", "ipv6"});
   return out;
 }
 

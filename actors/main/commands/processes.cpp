@@ -9,6 +9,7 @@
 #include "actors/main/join/newcomer.hpp"
 #include "actors/main/join/original.hpp"
 #include "actors/main/master/master.hpp"
+#include "actors/main/master/masters.hpp"
 #include "actors/main/node/node.hpp"
 #include "actors/main/node/node_proxy.hpp"
 #include "actors/main/process/enter.hpp"
@@ -57,7 +58,7 @@ result<balancer::backend_address> address_of(const std::string& text) {
   if (colon == std::string::npos)
     return failure{.reason = reason::bad_request,
                    .message = "read the address '" + text + "': it must be HOST:PORT"};
-  return balancer::backend_address{text.substr(0, colon),
+  return balancer::backend_address{host_of(text),
                                    static_cast<std::uint16_t>(std::stoul(text.substr(colon + 1)))};
 }
 

@@ -248,7 +248,9 @@ private:
     OR_RETURN(auto given, node_.options());
     auto host = with.reached_at(); // which becomes the node's address
     if (join::own_address_towards({host, with.api_port}) != host) // a name, or behind a NAT
-      host = with.bind_address == "0.0.0.0" ? join::own_address() : with.bind_address;
+      host = join::is_wildcard(with.bind_address)
+               ? join::own_address(family_of(with.net.service_cidr))
+               : with.bind_address;
     given.address = (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":"
                     + std::to_string(with.api_port);
     given.token = token.text();

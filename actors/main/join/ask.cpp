@@ -2,6 +2,7 @@
 
 #include "actors/api/http/client.hpp"
 #include "actors/main/join/holder.hpp"
+#include "config/base/ip_range.hpp"
 #include "config/codec/base64.hpp"
 
 #include <nlohmann/json.hpp>
@@ -50,7 +51,7 @@ failure explained(const entry& e, failure why) {
            && why.message.find("troupe token create") == std::string::npos)
     why.message += "; make a new one on a master: `troupe token create --print-join"
                    + std::string{e.asks.role == role::master ? " --master`" : "`"};
-  why.message = "join " + e.at.host + ":" + std::to_string(e.at.port) + ": " + why.message;
+  why.message = "join " + with_port(e.at.host, e.at.port) + ": " + why.message;
   return why;
 }
 

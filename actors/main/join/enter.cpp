@@ -10,6 +10,7 @@
 #include "actors/main/join/vacancy.hpp"
 #include "actors/main/master/masters.hpp"
 #include "actors/main/up/files.hpp"
+#include "config/base/ip_range.hpp"
 #include "config/kubeconfig/kubeconfig.hpp"
 #include "config/pki/adoption.hpp"
 #include "config/pki/files.hpp"
@@ -57,11 +58,6 @@ template <class T> result<void> remember(const T& what) {
 
 std::string pki_dir(const auto& with) {
   return with.pki_dir.empty() ? with.data_dir + "/pki" : with.pki_dir;
-}
-
-std::string with_port(const std::string& host, std::uint16_t port) {
-  return (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":"
-         + std::to_string(port);
 }
 
 result<void> check_options(const enter_options& o) {

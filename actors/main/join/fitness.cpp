@@ -2,6 +2,7 @@
 
 #include "config/api/cluster_addresses.hpp"
 #include "config/base/dns_names.hpp"
+#include "config/base/ip_range.hpp"
 #include "config/base/printable.hpp"
 
 #include <algorithm>
@@ -10,7 +11,6 @@
 namespace troupe::join {
 namespace {
 
-using api::ipv4_range;
 using range_list = std::array<const char*, 5>;
 
 // The defaults, then the spare ones. A restored snapshot is matched against these: never drop one.
@@ -18,24 +18,27 @@ constexpr range_list pod_ranges{"10.244.0.0/16", "10.42.0.0/16", "172.28.0.0/16"
                                 "198.18.0.0/16"};
 constexpr range_list service_ranges{"10.96.0.0/12", "10.43.0.0/16", "172.29.0.0/16",
                                     "172.23.0.0/16", "198.19.0.0/16"};
+constexpr auto ipv6_pod_range = "fd00:10:244::/56";
+constexpr auto ipv6_service_range = "fd00:10:96::/112";
 constexpr auto guest_address = "10.0.2.15";
 
 failure unfit(std::string why) { return {.reason = reason::invalid, .message = std::move(why)}; }
 
-bool is_ipv4_of_lan(const host::surroundings::address& a) {
-  return ipv4_range::parse(a.is) && !is_loopback(a.is) && !a.is.starts_with("169.254.");
+bool is_of_lan(const host::surroundings::address& a, ip_family family) {
+  return ip_range::parse(a.is) && family_of(a.is) == family && !is_loopback(a.is)
+         && !a.is.starts_with("169.254.") && !a.is.starts_with("fe80:");
 }
 
 /// The bridges of containers and virtual machines lead to no other machine.
-bool leads_out(const host::surroundings::address& a) {
+bool leads_out(const host::surroundings::address& a, ip_family family) {
   constexpr std::array inner{"lo", "docker", "br-", "podman", "virbr", "lxcbr", "lxdbr", "cni"};
-  return is_ipv4_of_lan(a) && a.is != guest_address
+  return is_of_lan(a, family) && a.is != guest_address
          && std::ranges::none_of(inner, [&](const char* n) { return a.interface.starts_with(n); });
 }
 
 bool lies_in(const std::string& range, const std::string& part) {
-  const auto outer = ipv4_range::parse(range);
-  const auto inner = ipv4_range::parse(part);
+  const auto outer = ip_range::parse(range);
+  const auto inner = ip_range::parse(part);
   return outer && inner && outer->holds(*inner);
 }
 
@@ -53,7 +56,7 @@ std::string free_range(const range_list& all, const std::string& other,
 }
 
 std::string dns_address_in(const std::string& services) {
-  return ipv4_range{ipv4_range::parse(services).value_or(ipv4_range{}).base + 10}.text();
+  return ip_range::parse(services).value_or(ip_range{}).address(10);
 }
 
 } // namespace
@@ -79,14 +82,14 @@ bool has_address(const host::surroundings& here, const std::string& address) {
 }
 
 result<std::string> choose_address(const host::surroundings& here, const std::string& routed,
-                                   const std::string& interface) {
+                                   const std::string& interface, ip_family family) {
   if (interface.empty() && !routed.empty() && routed != guest_address)
     return routed;
   std::vector<std::string> all;
   std::string listed;
   for (const auto& a : here.addresses)
-    if (interface.empty() ? leads_out(a)
-                          : a.interface == interface && (is_ipv4_of_lan(a) || a.is == routed)) {
+    if (interface.empty() ? leads_out(a, family)
+                          : a.interface == interface && (is_of_lan(a, family) || a.is == routed)) {
       all.push_back(a.is);
       listed += (listed.empty() ? "" : ", ") + a.is + " on " + a.interface;
     }
@@ -95,12 +98,13 @@ result<std::string> choose_address(const host::surroundings& here, const std::st
   if (all.size() == 1 || (!all.empty() && !(interface.empty() && routed.empty())))
     return all.front();
   if (!interface.empty())
-    return unfit(
-      "iface is " + printable_line(interface)
-      + ", but no such interface is up and has an IPv4 address; `ip -br address` lists them");
-  if (all.empty() && has_address(here, guest_address))
+    return unfit("iface is " + printable_line(interface)
+                 + ", but no such interface is up and has an " + std::string{name_of(family)}
+                 + " address; `ip -br address` lists them");
+  if (all.empty() && family == ip_family::v4 && has_address(here, guest_address))
     return std::string{guest_address};
-  return unfit("find this machine's address: it has no default route, and "
+  return unfit("find this machine's " + std::string{family == ip_family::v6 ? "IPv6 " : ""}
+               + "address: it has no default route, and "
                + (all.empty() ? "no address" : "several addresses (" + listed + ")")
                + "; give it with --set advertiseAddress=ADDRESS (of a node: nodeIP)");
 }
@@ -108,8 +112,11 @@ result<std::string> choose_address(const host::surroundings& here, const std::st
 result<void> check_ranges(const settings::networks& net, const host::surroundings& here,
                           const std::string& fix) {
   std::string wrong;
-  for (const auto& [key, range] : {std::pair{"clusterCIDR", net.pod_cidr},
-                                   std::pair{"serviceClusterIPRange", net.service_cidr}})
+  for (const auto& [key, range] :
+       {std::pair{"clusterCIDR", net.pod_cidr},
+        std::pair{"serviceClusterIPRange", net.service_cidr},
+        std::pair{"secondaryClusterCIDR", net.second_pod_cidr},
+        std::pair{"secondaryServiceClusterIPRange", net.second_service_cidr}})
     if (const auto found = host::collisions(range, here); !found.empty() && !found.front().possible)
       wrong += (wrong.empty() ? "" : ", and ") + (key + (" " + range)) + " collides with "
                + found.front().with;
@@ -118,12 +125,31 @@ result<void> check_ranges(const settings::networks& net, const host::surrounding
   return unfit(wrong + ": this machine would be cut off from that; " + fix);
 }
 
+ip_family founding_family(const settings::networks& net, const host::surroundings& here) {
+  auto has = [&](ip_family family) {
+    return std::ranges::any_of(here.addresses, [&](const auto& a) { return leads_out(a, family); });
+  };
+  const bool only_v6 =
+    has(ip_family::v6) && !has(ip_family::v4) && !has_address(here, guest_address);
+  return only_v6 ? ip_family::v6 : family_of(net.service_cidr);
+}
+
+settings::networks ranges_for(settings::networks net, const std::string& address) {
+  if (family_of(address) == ip_family::v6 && net.pod_cidr == pod_ranges.front()
+      && net.service_cidr == service_ranges.front() && net.second_pod_cidr.empty()) {
+    net.pod_cidr = ipv6_pod_range;
+    net.service_cidr = ipv6_service_range;
+    net.dns_address = dns_address_in(net.service_cidr);
+  }
+  return net;
+}
+
 settings::networks avoid_collisions(settings::networks net, const host::surroundings& here) {
   if (net.pod_cidr == pod_ranges.front())
     net.pod_cidr = free_range(pod_ranges, net.service_cidr, here);
   if (net.service_cidr == service_ranges.front())
     net.service_cidr = free_range(service_ranges, net.pod_cidr, here);
-  if (!lies_in(net.service_cidr, net.dns_address) && ipv4_range::parse(net.service_cidr))
+  if (!lies_in(net.service_cidr, net.dns_address) && ip_range::parse(net.service_cidr))
     net.dns_address = dns_address_in(net.service_cidr);
   return net;
 }
@@ -139,6 +165,10 @@ std::map<std::string, std::string> ranges_holding(const std::string& service,
       out["serviceClusterIPRange"] = one;
       out["clusterDNS"] = dns_address_in(one);
     }
+  if (api::cluster_addresses{.services = ipv6_service_range}.api() == service)
+    out = {{"clusterCIDR", ipv6_pod_range},
+           {"serviceClusterIPRange", ipv6_service_range},
+           {"clusterDNS", dns_address_in(ipv6_service_range)}};
   return out;
 }
 

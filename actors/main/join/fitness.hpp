@@ -2,6 +2,7 @@
 // Failures are `invalid`, and name the value and the fix.
 #pragma once
 
+#include "config/base/ip_range.hpp"
 #include "config/base/result.hpp"
 #include "config/settings/common.hpp"
 #include "netd/host/surroundings.hpp"
@@ -20,9 +21,15 @@ bool has_address(const host::surroundings& here, const std::string& address);
 
 /// `routed`, the source address of the way to the cluster or of the default route. If there is
 /// none, or it is the one that every VirtualBox and QEMU guest has, the machine's other address.
-/// With `interface`, an address of that.
+/// With `interface`, an address of that. `family`: of any other than `routed`.
 result<std::string> choose_address(const host::surroundings& here, const std::string& routed,
-                                   const std::string& interface = {});
+                                   const std::string& interface = {},
+                                   ip_family family = ip_family::v4);
+/// Of the address of a machine that founds a cluster: that of the primary ranges, or IPv6 if the
+/// machine has nothing else.
+ip_family founding_family(const settings::networks& net, const host::surroundings& here);
+/// `net`, with IPv6 ranges in place of the default ones if the founder's address is IPv6.
+settings::networks ranges_for(settings::networks net, const std::string& address);
 
 /// Fails when a range hides something that the machine needs. `fix` ends the message.
 result<void> check_ranges(const settings::networks& net, const host::surroundings& here,

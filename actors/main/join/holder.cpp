@@ -66,7 +66,7 @@ std::vector<known_node> read_nodes(std::string_view list) {
     const auto addresses = nlohmann::json::parse(
       api::peek_raw(node, {"status", "addresses"}).value_or("[]"), nullptr, false);
     for (const auto& a : addresses)
-      if (a.is_object() && a.value("type", "") == "InternalIP")
+      if (a.is_object() && a.value("type", "") == "InternalIP" && one.address.empty())
         one.address = a.value("address", "");
     out.push_back(std::move(one));
   }

@@ -43,7 +43,10 @@ std::string own_address_towards(const kernel::endpoint& to) {
   return out;
 }
 
-std::string own_address() { return own_address_towards({"192.0.2.1", 9}); } // never reached
+std::string own_address(ip_family of) {
+  return own_address_towards(
+    {of == ip_family::v4 ? "192.0.2.1" : "2001:db8::1", 9}); // never reached
+}
 
 bool is_address(const std::string& text) {
   unsigned char bytes[sizeof(in6_addr)];

@@ -1,7 +1,7 @@
 #include "actors/main/join/newcomer.hpp"
 
 #include "actors/main/master/masters.hpp"
-#include "config/api/cluster_addresses.hpp"
+#include "config/base/ip_range.hpp"
 #include "runtime/host/resolv.hpp"
 #include "runtime/preflight/survey.hpp"
 
@@ -23,7 +23,6 @@ std::string given_address(const settings::master& with) { return with.advertise_
 std::string given_address(const settings::node& with) { return with.address; }
 std::string given_interface(const settings::master&) { return {}; }
 std::string given_interface(const settings::node& with) { return with.fabric_interface; }
-bool is_wildcard(const std::string& address) { return address == "0.0.0.0" || address == "::"; }
 
 std::string yaml_of(const proposal& all) {
   std::string out;
@@ -44,12 +43,12 @@ template <class T> proposal usual(bool dots = true) {
 
 template <class T>
 result<std::string> address_for(const T& first, const host::surroundings& here,
-                                const std::string& routed) {
+                                const std::string& routed, ip_family family) {
   if (!given_address(first).empty())
     return given_address(first);
   if (!is_wildcard(first.bind_address) && !(is_loopback(first.bind_address) && !of_master<T>))
     return first.bind_address;
-  OR_RETURN(auto chosen, choose_address(here, routed, given_interface(first)));
+  OR_RETURN(auto chosen, choose_address(here, routed, given_interface(first), family));
   if (chosen != routed && given_interface(first).empty())
     std::cerr << "troupe: this machine goes by the address " << chosen << ", because "
               << (routed.empty() ? "it has no other" : "other machines cannot reach " + routed)
@@ -58,9 +57,9 @@ result<std::string> address_for(const T& first, const host::surroundings& here,
 }
 
 bool is_on_link(const host::surroundings& here, const std::string& address) {
-  const auto one = api::ipv4_range::parse(address);
+  const auto one = ip_range::parse(address);
   return one && std::ranges::any_of(here.routes, [&](const auto& route) {
-           const auto network = api::ipv4_range::parse(route.to);
+           const auto network = ip_range::parse(route.to);
            return !route.by_gateway && network && network->bits > 0 && network->holds(*one);
          });
 }
@@ -103,7 +102,8 @@ bool is_here(const kernel::endpoint& door, const host::surroundings& here) {
 
 void tell_of_change(const char* key, const std::string& was, const std::string& is,
                     const host::surroundings& here) {
-  if (const auto found = host::collisions(was, here); was != is && !found.empty())
+  if (const auto found = host::collisions(was, here);
+      was != is && family_of(was) == family_of(is) && !found.empty())
     std::cerr << "troupe: " << key << " is " << is << ", because " << was << " collides with "
               << found.front().with << std::endl;
 }
@@ -128,9 +128,12 @@ result<settings::master> settle_founder(const loader<settings::master>& load, co
   OR_RETURN(auto here, look_around());
   auto proposed = usual<settings::master>();
   OR_RETURN(auto first, first_settings(load));
-  OR_RETURN(proposed["advertiseAddress"], address_for(first, here, own_address()));
+  const auto family = founding_family(first.net, here);
+  OR_RETURN(auto address, address_for(first, here, own_address(family), family));
+  proposed["advertiseAddress"] = address;
   if (!insists) {
-    const auto free = avoid_collisions(first.net, here);
+    const auto free =
+      avoid_collisions(kept.empty() ? ranges_for(first.net, address) : first.net, here);
     proposed.insert({{"clusterCIDR", free.pod_cidr},
                      {"serviceClusterIPRange", free.service_cidr},
                      {"clusterDNS", free.dns_address}});
@@ -141,6 +144,8 @@ result<settings::master> settle_founder(const loader<settings::master>& load, co
     proposed.erase("serviceClusterIPRange");
     proposed.erase("clusterDNS");
   }
+  if (family_of(address) == ip_family::v6 && !load(yaml_of(proposed))) // the given one is IPv4
+    proposed.erase("clusterCIDR");
   OR_RETURN(auto with, load(yaml_of(proposed)));
   if (insists)
     return with;
@@ -154,6 +159,10 @@ result<settings::master> settle_founder(const loader<settings::master>& load, co
     return fits.error();
   if (!fits)
     std::cerr << "troupe: " << fits.error().message << std::endl;
+  if (family_of(address) != family_of(with.net.service_cidr) && is_address(address))
+    std::cerr << "troupe: pods will not reach the Service `kubernetes`: " << address
+              << " is of another IP family than " << with.net.service_cidr
+              << "; found the cluster with an address and first ranges of one family" << std::endl;
   tell_of_change("clusterCIDR", first.net.pod_cidr, with.net.pod_cidr, here);
   tell_of_change("serviceClusterIPRange", first.net.service_cidr, with.net.service_cidr, here);
   return with;
@@ -168,8 +177,15 @@ result<std::string> propose(const T& first, const kernel::endpoint& door, const 
       if (auto other = own_address_towards(at);
           !other.empty() && (is_loopback(routed) || name == first.name))
         routed = has_address(here, at.host) && !is_loopback(at.host) ? at.host : other;
+  if (told != nullptr) // the door may be of the other family than the cluster goes by
+    for (const auto& [name, at] : masters_in(*told))
+      if (auto other = own_address_towards(at);
+          !other.empty() && !is_loopback(other) && family_of(other) != family_of(routed)) {
+        routed = other;
+        break;
+      }
   auto out = usual<T>(told != nullptr);
-  OR_RETURN(out[address_key<T>], address_for(first, here, routed));
+  OR_RETURN(out[address_key<T>], address_for(first, here, routed, family_of(routed)));
   return yaml_of(out);
 }
 

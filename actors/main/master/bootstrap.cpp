@@ -2,6 +2,7 @@
 
 #include "actors/api/auth/authorize.hpp"
 #include "actors/kernel/actor.hpp"
+#include "config/base/ip_range.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -51,8 +52,10 @@ json kubernetes_service(const bootstrap_dependencies& with) {
 
 json kubernetes_slice(const bootstrap_dependencies& with, const std::vector<std::string>& masters) {
   json endpoints = json::array();
+  const auto family = family_of(with.net.service_cidr);
   for (const auto& address : masters)
-    endpoints.push_back({{"addresses", {address}}, {"conditions", {{"ready", true}}}});
+    if (family_of(address) == family)
+      endpoints.push_back({{"addresses", {address}}, {"conditions", {{"ready", true}}}});
   return {
     {"apiVersion", "discovery.k8s.io/v1"},
     {"kind", "EndpointSlice"},
@@ -60,7 +63,7 @@ json kubernetes_slice(const bootstrap_dependencies& with, const std::vector<std:
      {{"name", "kubernetes"},
       {"namespace", "default"},
       {"labels", {{"kubernetes.io/service-name", "kubernetes"}}}}},
-    {"addressType", "IPv4"},
+    {"addressType", std::string{name_of(family)}},
     {"endpoints", endpoints},
     {"ports", json::array({{{"name", "https"}, {"port", with.api_port}, {"protocol", "TCP"}}})}};
 }

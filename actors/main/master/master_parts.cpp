@@ -10,6 +10,7 @@
 #include "actors/kernel/urgency.hpp"
 #include "actors/storage/etcd/replica.hpp"
 #include "actors/storage/hub.hpp"
+#include "config/base/ip_range.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -90,7 +91,7 @@ kernel::child replica_child(const kernel::process_ptr& process, kernel::links& l
   d.settings.raft.election_ticks =
     static_cast<std::uint32_t>(set.election_timeout / set.raft_heartbeat);
   d.settings.compact_after = set.compact_after;
-  d.settings.address = set.name + "=" + set.reached_at() + ":" + std::to_string(set.link_port);
+  d.settings.address = set.name + "=" + with_port(set.reached_at(), set.link_port);
   for (const auto& m : set.masters)
     d.settings.masters.push_back(m.name + "=" + m.address);
   d.settings.disk_reserve = set.store_reserve;
@@ -144,7 +145,7 @@ kernel::child etcd_child(kernel::links& links, const master_wires& wires,
   const auto& set = with.settings;
   storage::etcd_dependencies d;
   d.settings.name = set.name;
-  d.settings.address = set.reached_at() + ":" + std::to_string(set.link_port);
+  d.settings.address = with_port(set.reached_at(), set.link_port);
   for (const auto& m : set.masters)
     if (m.name == set.name)
       d.settings.address = m.address;
@@ -199,6 +200,8 @@ kernel::tree api_tree(const master_wires& wires, const master_dependencies& with
   api.elsewhere = {"/metrics", "/troupe/"};
   api.set.service_cidr = set.net.service_cidr;
   api.set.pod_cidr = set.net.pod_cidr;
+  api.set.second_service_cidr = set.net.second_service_cidr;
+  api.set.second_pod_cidr = set.net.second_pod_cidr;
   api.set.dns_address = set.net.dns_address;
   api.set.api_hosts = {set.advertise_address, host_of(set.public_endpoint), set.virtual_ip};
   api.set.node_port_first = set.net.node_ports.first;

@@ -20,7 +20,9 @@ netd::own_places own_places_of(const settings::node& with) {
   netd::own_places out{.addresses = {.pods = with.net.pod_cidr,
                                      .services = with.net.service_cidr,
                                      .dns = with.net.dns_address},
-                       .servers = {place_at(with.api_endpoint), {with.address, with.port}},
+                       .servers = {place_at(with.api_endpoint),
+                                   {with.address, with.port},
+                                   {with.second_address, with.port}},
                        .on_machines = {with.port},
                        .second_family = {.pods = with.net.second_pod_cidr,
                                          .services = with.net.second_service_cidr,
@@ -37,7 +39,8 @@ netd::own_places own_places_of(const settings::node& with) {
 std::vector<std::uint16_t> own_ports_of(const settings::node& with) {
   std::vector<std::uint16_t> out{with.port, place_at(with.balancer).port};
   auto is_here = [&](const netd::endpoint& at) {
-    return at.ip == with.address || at.ip == "localhost" || at.ip.starts_with("127.");
+    return at.ip == with.address || at.ip == "localhost" || at.ip.starts_with("127.")
+           || at.ip == "::1" || (!at.ip.empty() && at.ip == with.second_address);
   };
   auto api = place_at(with.api_endpoint);
   if (is_here(api))

@@ -1,6 +1,7 @@
 #include "actors/main/node/node_proxy.hpp"
 
 #include "config/pki/files.hpp"
+#include "config/settings/families.hpp"
 
 #include <cstdlib>
 #include <sstream>
@@ -50,7 +51,9 @@ void use_saved_proxy(const settings::node& with) {
   if (!has_proxy())
     return;
   auto direct = proxy_variable("NO_PROXY"); // also a registry within the cluster
-  direct += (direct.empty() ? "" : ",") + with.net.pod_cidr + ',' + with.net.service_cidr;
+  for (const auto& ranges : {settings::pod_ranges(with.net), settings::service_ranges(with.net)})
+    for (const auto& one : ranges)
+      direct += (direct.empty() ? "" : ",") + one;
   setenv("NO_PROXY", direct.c_str(), 1);
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/main/node/node_images.hpp"
 #include "actors/network/drivers.hpp"
+#include "config/settings/families.hpp"
 #include "runtime/cri/driver.hpp"
 #include "runtime/fake/driver.hpp"
 #include "runtime/image/pause_image.hpp"
@@ -110,10 +111,12 @@ result<void> start_runtime(const settings::node& with, container_runtime& to) {
 
 engine::driver_source simulated_driver(const settings::node& with,
                                        std::function<std::string(std::uint32_t)> address) {
-  return [start = with.simulated_start, address = std::move(address)](
+  return [start = with.simulated_start, net = with.net, address = std::move(address)](
            const engine::actor_time& time) -> std::shared_ptr<runtime::driver> {
     fake::options o;
     o.address = address;
+    o.ipv4 = settings::has_family(net, ip_family::v4);
+    o.ipv6 = settings::has_family(net, ip_family::v6);
     o.behave = [start](const runtime::container_config& c, const runtime::sandbox_config&) {
       auto is = [&](const char* word) { return c.command.size() == 1 && c.command[0] == word; };
       bool ends = c.ends || is("true") || is("false");

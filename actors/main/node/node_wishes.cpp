@@ -29,6 +29,7 @@ result<kubelet::node_settings> node_settings_of(const settings::node& with) {
                              .soft_pod_grace = with.eviction_pod_grace,
                              .transition = with.pressure_transition};
   out.version = server_version();
+  out.second_address = with.second_address;
   out.holds_pods = std::ranges::count(with.enforce_allocatable, std::string{"pods"}) > 0;
   OR_RETURN(out.reserved, kubelet::reserved_of("systemReserved", with.system_reserved));
   OR_RETURN(auto for_troupe, kubelet::reserved_of("kubeReserved", with.kube_reserved));

@@ -1,5 +1,7 @@
 #include "actors/main/process/link_trouble.hpp"
 
+#include "config/base/ip_range.hpp"
+
 #include <atomic>
 #include <iostream>
 
@@ -99,7 +101,7 @@ std::string link_trouble::failed(const std::string& master, const kernel::endpoi
   if (now - s.last > trouble_lapses)
     s = {now, now};
   s.last = now;
-  const auto place = at.host + ":" + std::to_string(at.port);
+  const auto place = with_port(at.host, at.port);
   const bool of_certificate = why.message.find("certificate") != std::string::npos
                               || why.message.find("alert") != std::string::npos;
   s.refused = of_certificate || why.reason == reason::forbidden;

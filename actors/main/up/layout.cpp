@@ -1,9 +1,9 @@
 #include "actors/main/up/layout.hpp"
 
+#include "config/settings/families.hpp"
+
 #include <algorithm>
-#include <arpa/inet.h>
 #include <cstdio>
-#include <cstdlib>
 
 namespace troupe::up {
 namespace {
@@ -20,53 +20,47 @@ std::uint32_t hash_of(std::string_view text) {
 
 /// Addresses: the fabric's first is the bridge's, masters and nodes follow in blocks of 256.
 struct fabric {
-  std::uint32_t base = 0; // host byte order
-  int prefix = 16;
-  bool loopback = false;
+  ip_range four;
+  std::optional<ip_range> six{}; // in namespaces, if pods have IPv6
+  bool six_first = false;        // the processes go by it
 
-  std::string at(std::uint32_t block, std::uint32_t number) const {
-    in_addr a{.s_addr = htonl(base + block * 256 + number)};
-    char text[INET_ADDRSTRLEN];
-    inet_ntop(AF_INET, &a, text, sizeof(text));
-    return text;
+  static std::string in(const ip_range& range, std::size_t block, std::size_t number) {
+    return range.address(block * 256 + number);
   }
-  bool overlaps(const std::string& range) const {
-    in_addr a{};
-    auto slash = range.find('/');
-    if (slash == std::string::npos || inet_pton(AF_INET, range.substr(0, slash).c_str(), &a) != 1)
-      return false;
-    auto bits = std::min(prefix, std::atoi(range.c_str() + slash + 1));
-    auto mask = bits <= 0 ? 0U : ~0U << (32 - std::min(bits, 32));
-    return (base & mask) == (ntohl(a.s_addr) & mask);
-  }
-  std::string cidr(const std::string& address) const {
-    return address + "/" + std::to_string(prefix);
+  static std::string cidr(const ip_range& range, std::size_t block, std::size_t number) {
+    return in(range, block, number) + "/" + std::to_string(range.bits);
   }
 };
 
+/// fd00:222:ade::/64 of 10.222.0.0/16: clusters with different fabrics differ in both families.
+ip_range six_beside(const ip_range& four) {
+  ip_range out{.family = ip_family::v6, .base = {0xfd, 0x00, 0x02, 0x22}, .bits = 64};
+  std::copy_n(four.base.begin(), 4, out.base.begin() + 4);
+  return out;
+}
+
 result<fabric> fabric_of(const settings::up& wanted, const surroundings& here,
                          const std::string& dir) {
-  if (!here.namespaces) // all of 127/8 answers on the loopback device; each cluster takes a /16 of
-                        // its own
+  if (!here.namespaces) // all of 127/8 answers on the loopback device; each cluster takes a /16
     return fabric{
-      .base = (127U << 24) | ((1 + hash_of(dir) % 250) << 16), .prefix = 16, .loopback = true};
-  auto slash = wanted.fabric_cidr.find('/');
-  in_addr a{};
-  int prefix = 0;
-  if (slash == std::string::npos
-      || inet_pton(AF_INET, wanted.fabric_cidr.substr(0, slash).c_str(), &a) != 1
-      || std::sscanf(wanted.fabric_cidr.c_str() + slash + 1, "%d", &prefix) != 1 || prefix < 8
-      || prefix > 21)
+      .four = {.base = {127, static_cast<std::uint8_t>(1 + hash_of(dir) % 250)}, .bits = 16}};
+  const auto four = ip_range::parse(wanted.fabric_cidr);
+  if (!four || four->family != ip_family::v4 || four->bits < 8 || four->bits > 21)
     return failure{
       .reason = reason::invalid,
       .message = "read fabricCIDR '" + wanted.fabric_cidr
                  + "': not an IPv4 range with a prefix of 8 to 21; use for example 10.222.0.0/16"};
-  fabric out{.base = ntohl(a.s_addr), .prefix = prefix};
-  for (const auto& range : {wanted.master.net.service_cidr, wanted.master.net.pod_cidr})
-    if (out.overlaps(range))
+  const auto& net = wanted.master.net;
+  fabric out{.four = *four, .six_first = family_of(net.pod_cidr) == ip_family::v6};
+  if (settings::has_family(net, ip_family::v6))
+    out.six = six_beside(*four);
+  for (const auto& text :
+       {net.service_cidr, net.pod_cidr, net.second_service_cidr, net.second_pod_cidr})
+    if (const auto range = ip_range::parse(text);
+        range && (four->overlaps(*range) || (out.six && out.six->overlaps(*range))))
       return failure{.reason = reason::invalid,
                      .message = "lay out the cluster: fabricCIDR " + wanted.fabric_cidr
-                                + " overlaps " + range
+                                + (out.six ? " with " + out.six->cidr() : "") + " overlaps " + text
                                 + ", which is for services or pods; use for example 10.222.0.0/16"};
   return out;
 }
@@ -91,9 +85,10 @@ std::vector<std::string> command_of(const layout& l, const surroundings& here,
 process_plan place(const layout& l, const surroundings& here, const fabric& f, up::kind kind,
                    std::size_t number) {
   bool master = kind == up::kind::master;
+  const std::size_t block = master ? 1 : 2;
   process_plan p{.kind = kind,
                  .name = (master ? "master-" : "node-") + std::to_string(number),
-                 .address = f.at(master ? 1 : 2, static_cast<std::uint32_t>(number)),
+                 .address = fabric::in(f.six_first ? *f.six : f.four, block, number),
                  .port = 0,
                  .log = {},
                  .cgroup = {},
@@ -106,8 +101,10 @@ process_plan place(const layout& l, const surroundings& here, const fabric& f, u
                .process = !master,
                .bridge = l.bridge,
                .veth = l.bridge.substr(0, 9) + "-" + short_name(kind, number),
-               .cidr = f.cidr(p.address),
-               .gateway = f.at(0, 1)};
+               .cidr = fabric::cidr(f.four, block, number),
+               .gateway = fabric::in(f.four, 0, 1),
+               .second_cidr = f.six ? fabric::cidr(*f.six, block, number) : "",
+               .second_gateway = f.six ? fabric::in(*f.six, 0, 1) : ""};
   p.command = command_of(l, here, p);
   return p;
 }
@@ -124,7 +121,7 @@ void add_masters(layout& l, const settings::up& wanted, const surroundings& here
     s.bind_address = s.advertise_address = p.address;
     s.public_endpoint = "127.0.0.1:" + std::to_string(l.api_port);
     p.port = s.api_port;
-    peers.push_back({.name = p.name, .address = p.address + ":" + std::to_string(s.link_port)});
+    peers.push_back({.name = p.name, .address = with_port(p.address, s.link_port)});
     l.certificates.masters.push_back(
       {.name = p.name, .dns = {p.name}, .ips = {p.address, "127.0.0.1"}});
     l.masters.push_back(std::move(s));
@@ -143,10 +140,10 @@ void add_nodes(layout& l, const settings::up& wanted, const surroundings& here, 
     s.data_dir = l.dir + "/" + p.name;
     s.pki_dir = l.pki_dir(p.name);
     s.address = s.bind_address = p.address;
+    s.second_address.clear(); // it finds that on its interface
     s.port = kubelet_port;
     s.masters = l.masters.front().masters;
-    s.api_endpoint =
-      l.masters.front().advertise_address + ":" + std::to_string(l.masters.front().api_port);
+    s.api_endpoint = with_port(l.masters.front().advertise_address, l.masters.front().api_port);
     s.net = l.masters.front().net;
     if (!here.namespaces)
       s.runtime = settings::runtime_kind::simulated; // real containers need root
@@ -174,7 +171,7 @@ void add_balancers(layout& l, const settings::up& wanted, const surroundings& he
     p.log = l.dir + "/" + p.name + "/log";
     for (const auto& m : l.masters) {
       p.command.emplace_back("--backend");
-      p.command.push_back(m.advertise_address + ":" + std::to_string(m.api_port));
+      p.command.push_back(with_port(m.advertise_address, m.api_port));
     }
     l.processes.push_back(std::move(p));
   }
@@ -208,7 +205,8 @@ result<layout> plan(const settings::up& wanted, const surroundings& here) {
            .certificates = {}};
   if (here.namespaces) {
     l.bridge = bridge_name(wanted.data_dir);
-    l.bridge_cidr = f.cidr(f.at(0, 1));
+    l.bridge_cidr = fabric::cidr(f.four, 0, 1);
+    l.second_bridge_cidr = f.six ? fabric::cidr(*f.six, 0, 1) : "";
   }
   add_masters(l, wanted, here, f);
   add_nodes(l, wanted, here, f);

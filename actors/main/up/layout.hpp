@@ -42,6 +42,7 @@ struct layout {
   std::vector<settings::master> masters;
   std::vector<settings::node> nodes;
   pki::cluster_plan certificates;
+  std::string second_bridge_cidr{}; // IPv6, if pods have that
 
   std::string kubeconfig() const { return dir + "/kubeconfig"; }
   std::string state_file() const { return dir + "/up.json"; }

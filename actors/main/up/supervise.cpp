@@ -73,6 +73,8 @@ result<void> process_supervisor::open() {
   if (layout_.namespaces) {
     CHECK_RETURN(host::delete_link(layout_.bridge)); // of a `troupe up` that was killed
     CHECK_RETURN(host::create_bridge(layout_.bridge, layout_.bridge_cidr));
+    if (!layout_.second_bridge_cidr.empty())
+      CHECK_RETURN(host::add_address(layout_.bridge, layout_.second_bridge_cidr));
   }
   return {};
 }

@@ -1,5 +1,7 @@
 #include "actors/chaos/observers/objects/rest.hpp"
 
+#include "config/base/ip_range.hpp"
+
 #include <algorithm>
 
 namespace troupe::chaos::objects {
@@ -124,7 +126,8 @@ std::string census::of_service(const seen& o) const {
     auto found = wanted.find(e->target.name);
     if (found == wanted.end())
       return o.title() + " leads to pod/" + e->target.name + ", which is not ready";
-    if (const auto& ip = found->second->pod().ip; ip.empty() || ip == e->address)
+    if (const auto& ip = found->second->pod().ip;
+        ip.empty() || ip == e->address || family_of(ip) != family_of(e->address))
       listed.insert(found->first);
   }
   for (const auto& [name, pod] : wanted)

@@ -53,6 +53,14 @@
       labels: {app: web}, conditions: {Ready: [True]}}]
   situation: service-late
   says: [no endpoints have been made of them yet]
+- rule: pods are older than their Service's IP family
+  why: svc/web
+  objects:
+  - {kind: Service, name: web, spec: {selector: {app: web}, ipFamilies: [IPv6]}}
+  - {kind: Pod, name: web-1, labels: {app: web}, conditions: {Ready: [True]},
+      status: {podIP: 10.244.0.2, podIPs: [{ip: 10.244.0.2}]}}
+  situation: service-late
+  says: [no address of its IP family]
 - rule: pods listen on another port
   why: svc/web
   objects:

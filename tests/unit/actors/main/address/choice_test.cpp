@@ -14,6 +14,21 @@ namespace {
 using verdict = choice::verdict;
 constexpr auto for_ever = ~std::uint32_t{0};
 
+TEST_CASE("choice: the address of the other family") {
+  auto second = [](std::vector<host::assigned> more, const char* current = "") {
+    more.push_back({"10.0.0.5", 24, "eth0"});
+    return second_address("10.0.0.5", current, {more, ""});
+  };
+  const host::assigned advertised{"2001:db8::5", 64, "eth0", 3600};
+  const host::assigned fixed{"fd00::5", 64, "eth0"};
+  const host::assigned temporary{"2001:db8::1", 64, "eth0", 3600, true, false, true};
+  CHECK(second({{"fd00::5", 64, "eth1"}, {"10.0.0.6", 24, "eth0"}, temporary}).empty());
+  CHECK(second({temporary, advertised}) == advertised.address);
+  CHECK(second({advertised, fixed}) == fixed.address);
+  CHECK(second({fixed, advertised}, "2001:db8::5") == advertised.address);
+  CHECK(second({fixed}, "2001:db8::5") == fixed.address);
+}
+
 TEST_CASE("choice: which address replaces 10.0.0.5") {
   struct row {
     const char* what;

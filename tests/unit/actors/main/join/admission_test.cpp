@@ -82,6 +82,24 @@ TEST_CASE("join: ranges that collide are avoided, and found again in a snapshot"
   CHECK(join::avoid_collisions(usual, {}).service_cidr == usual.service_cidr);
 }
 
+TEST_CASE("join: a founder with nothing but IPv6 takes such ranges, and they may collide too") {
+  const settings::networks usual;
+  const host::surroundings six{
+    .addresses = {{"127.0.0.1", "lo"}, {"172.17.0.1", "docker0"}, {"fd00:10:96::7", "eth0"}}};
+  CHECK(join::founding_family(usual, six) == ip_family::v6);
+  CHECK(join::founding_family(usual, {.addresses = {{"fd00::7", "eth0"}, {"10.0.0.7", "eth0"}}})
+        == ip_family::v4);
+  CHECK(join::choose_address(six, "", "", ip_family::v6).value_or("") == "fd00:10:96::7");
+  CHECK(join::ranges_for(usual, "10.0.0.7") == usual);
+  const auto net = join::ranges_for(usual, "fd00::7");
+  CHECK(join::ranges_holding("fd00:10:96::1", "").at("clusterDNS") == net.dns_address);
+  CHECK(!join::check_ranges(net, six, ""));
+  auto both = usual;
+  both.second_pod_cidr = net.pod_cidr;
+  CHECK(join::check_ranges(both, {.routes = {{"::/0", "eth0", true}}}, ""));
+  CHECK(!join::check_ranges(both, {.routes = {{"fd00:10:244:3::/64", "eth0"}}}, ""));
+}
+
 TEST_CASE("join: whose a Node is") {
   using join::holding;
   const join::claim starting{"m", 0, "new"};
