@@ -23,8 +23,9 @@ struct pod_facts {
 
 inline pod_facts facts_of(const views::pod& p) {
   pod_facts out{p.meta.ns, p.meta.uid, p.meta.version, p.meta.labels, {}, {}};
-  if (!p.ip.empty())
-    out.addresses.push_back(p.ip);
+  for (const auto* ip : {&p.ip, &p.second_ip})
+    if (!ip->empty())
+      out.addresses.push_back(*ip);
   for (const auto& port : p.ports)
     if (!port.name.empty())
       out.named_ports.push_back(port.name + '/' + port.protocol);

@@ -22,14 +22,19 @@ std::optional<api::label_selector> followed_pods(const cache& c, const control::
   return out;
 }
 
-/// Of a pod that the Service selects, as endpoints::resolver decides it.
-bool gets_listed(const views::service& s, const pod_facts& pod) {
-  auto is_served = [&](const std::string& ip) { return family_of(ip) == family_of(s.cluster_ip); };
+/// In the slices of how many IP families a pod is that the Service selects, as endpoints::resolver
+/// decides it.
+std::size_t families_listing(const views::service& s, const pod_facts& pod) {
+  auto is_served = [&](const std::string& ip) {
+    return std::ranges::count(s.families, family_of(ip)) > 0;
+  };
   auto is_there = [&](const views::service_port& p) {
     return p.target_name.empty()
            || std::ranges::count(pod.named_ports, p.target_name + '/' + p.protocol) > 0;
   };
-  return std::ranges::any_of(pod.addresses, is_served) && std::ranges::any_of(s.ports, is_there);
+  return std::ranges::any_of(s.ports, is_there)
+           ? static_cast<std::size_t>(std::ranges::count_if(pod.addresses, is_served))
+           : 0;
 }
 
 } // namespace
@@ -48,8 +53,10 @@ void listing::put(const std::string& name, std::shared_ptr<const views::endpoint
   slices_.emplace(name, std::move(slice));
 }
 
-std::optional<revision> listing::shows(const pod_facts& pod, bool leaving) const {
+std::optional<revision> listing::shows(const pod_facts& pod, bool leaving,
+                                       std::size_t families) const {
   std::optional<revision> out;
+  std::set<std::string_view> types;
   for (auto [at, end] = places_.equal_range(pod.uid); at != end; ++at) {
     const auto& [slice, e] = at->second;
     // An older slice may be from before the pod became ready.
@@ -57,8 +64,9 @@ std::optional<revision> listing::shows(const pod_facts& pod, bool leaving) const
     if (!e->terminating && !(leaving ? left : e->ready))
       return std::nullopt;
     out = std::max(out.value_or(revision{}), slice->meta.version);
+    types.insert(slice->address_type);
   }
-  return out;
+  return types.size() < families ? std::nullopt : out;
 }
 
 waits::id waits::add(await_rules question) {
@@ -121,7 +129,8 @@ bool waits::is_listed(const cache& c, const pod_facts& pod, wait& in) {
   for (const auto& key : selecting) {
     const auto service = c.shared_view<views::service>(
       services, c.get(services, pod.ns, control::parts_of(key).second));
-    if (!service || !gets_listed(*service, pod))
+    const auto families = service ? families_listing(*service, pod) : 0;
+    if (families == 0)
       continue;
     const auto& uid = service->meta.uid;
     auto members = [&](const auto& add) {
@@ -133,7 +142,8 @@ bool waits::is_listed(const cache& c, const pod_facts& pod, wait& in) {
       const bool its_own = owner != nullptr && owner->uid == uid;
       to.put(name, its_own ? c.shared_view<views::endpoint_slice>(of, o) : nullptr);
     };
-    const auto from = listings_.of(key, uid, members, enter).shows(pod, in.question.leaving);
+    const auto from =
+      listings_.of(key, uid, members, enter).shows(pod, in.question.leaving, families);
     if (!from) {
       in.lacks = "the EndpointSlices of the Service " + service->meta.name;
       return false;

@@ -18,8 +18,10 @@ public:
 
   /// Null: it is gone.
   void put(const std::string& name, std::shared_ptr<const views::endpoint_slice> slice);
-  /// The revision from which on the slices show the pod as asked; nothing: they do not yet.
-  [[nodiscard]] std::optional<revision> shows(const pod_facts& pod, bool leaving) const;
+  /// The revision from which on the slices of so many IP families show the pod as asked; nothing:
+  /// they do not yet.
+  [[nodiscard]] std::optional<revision> shows(const pod_facts& pod, bool leaving,
+                                              std::size_t families = 1) const;
 
 private:
   struct place {

@@ -12,8 +12,10 @@ std::vector<ip_family> ip_families_in(reader spec) {
     if (out.empty() || (out.size() == 1 && out.front() != one))
       out.push_back(one);
   };
-  for (const auto& address : spec["clusterIPs"].texts())
-    if (address != "None")
+  auto addresses = spec["clusterIPs"].texts();
+  addresses.insert(addresses.begin(), spec["clusterIP"].text());
+  for (const auto& address : addresses)
+    if (!address.empty() && address != "None")
       add(family_of(address));
   if (out.empty())
     for (const auto& name : spec["ipFamilies"].texts())
