@@ -91,7 +91,8 @@ void check_cluster_ips(const json& spec, const json& was, field_errors& out) {
   if (list.size() > 2)
     out.invalid(at, list, "may only hold up to 2 values");
   if (!check_cluster_ip_forms(spec, list, out)
-      || (list == member(was, "clusterIPs") && families == member(was, "ipFamilies")))
+      || (list == member(was, "clusterIPs") && families == member(was, "ipFamilies")
+          && text_of(spec, "ipFamilyPolicy") == text_of(was, "ipFamilyPolicy")))
     return; // earlier versions stored any ipFamilies
   auto family = [&](std::size_t i) { return name_of(family_of(list[i].get<std::string>())); };
   if (list.size() == 2 && family(0) == family(1))

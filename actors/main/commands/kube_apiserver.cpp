@@ -33,6 +33,17 @@ result<flag_values> read_flags(const std::vector<std::string>& flags) {
   return out;
 }
 
+/// kube-apiserver knows no ranges of pods, and Troupe wants one for each family of Services.
+std::string pod_ranges_beside(const std::string& services) {
+  const std::string four = "10.244.0.0/16";
+  const std::string six = "fd00:10:244::/56";
+  const auto comma = services.find(',');
+  const bool six_first = services.find(':') < comma;
+  if (comma == std::string::npos)
+    return six_first ? six : four;
+  return six_first ? six + ',' + four : four + ',' + six;
+}
+
 /// KEY=VALUE of each: --secure-port is securePort.
 result<std::vector<std::string>> sets_of_flags(flag_values flags) {
   for (const char* name :
@@ -50,7 +61,7 @@ result<std::vector<std::string>> sets_of_flags(flag_values flags) {
                                "advertiseAddress=127.0.0.1",
                                "linkPort=" + std::to_string(probe->port())};
   if (auto range = flags.find("service-cluster-ip-range"); range != flags.end())
-    out.push_back("clusterDNS=" + range->second.substr(0, range->second.rfind('.')) + ".10");
+    out.push_back("clusterCIDR=" + pod_ranges_beside(range->second));
   const auto known = settings::describe<settings::master>();
   for (const auto& flag : flags) {
     auto name = flag.first;

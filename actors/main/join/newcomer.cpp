@@ -100,6 +100,18 @@ bool is_here(const kernel::endpoint& door, const host::surroundings& here) {
   return source == door.host || is_loopback(source) || has_address(here, door.host);
 }
 
+/// `routed`, unless the door is of another IP family than all masters go by.
+std::string in_family_of_masters(const std::string& routed, const answer& told) {
+  std::string other;
+  for (const auto& [name, at] : masters_in(told)) {
+    if (!is_address(at.host) || family_of(at.host) == family_of(routed))
+      return routed;
+    if (other.empty())
+      other = own_address_towards(at);
+  }
+  return other.empty() || is_loopback(other) ? routed : other;
+}
+
 void tell_of_change(const char* key, const std::string& was, const std::string& is,
                     const host::surroundings& here) {
   if (const auto found = host::collisions(was, here);
@@ -177,13 +189,8 @@ result<std::string> propose(const T& first, const kernel::endpoint& door, const 
       if (auto other = own_address_towards(at);
           !other.empty() && (is_loopback(routed) || name == first.name))
         routed = has_address(here, at.host) && !is_loopback(at.host) ? at.host : other;
-  if (told != nullptr) // the door may be of the other family than the cluster goes by
-    for (const auto& [name, at] : masters_in(*told))
-      if (auto other = own_address_towards(at);
-          !other.empty() && !is_loopback(other) && family_of(other) != family_of(routed)) {
-        routed = other;
-        break;
-      }
+  if (told != nullptr)
+    routed = in_family_of_masters(routed, *told);
   auto out = usual<T>(told != nullptr);
   OR_RETURN(out[address_key<T>], address_for(first, here, routed, family_of(routed)));
   return yaml_of(out);

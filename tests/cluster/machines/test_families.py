@@ -177,15 +177,16 @@ def join_all(master, *machines):
 
 @pytest.mark.long
 def test_machines_with_nothing_but_ipv6_need_no_setting(site):
-    a, b = (site.machine(name, lan="fd00:223::/64") for name in "ab")
-    for machine in (a, b):
+    a, b, c = (site.machine(name, lan="fd00:223::/64") for name in "abc")
+    for machine in (a, b, c):
         until(lambda m=machine: not m.sh("ip -6 address show tentative"), 30, "its address can be used")
-    a.found("--set", "name=master")
-    join_all(a, a, b)
+    said = a.run("troupe", "init")
+    b.sh(next(line for line in said.splitlines() if "troupe join" in line))
+    a.wait_ready("a", "b")
+    for machine in (a, b):
+        machine.load_images()
     Shop(a, ["a", "b"], (6,)).check()
     a.run("curl", "-sS", "--cacert", f"{DATA}/master/pki/ca.crt", "https://[fd00:10:96::1]/healthz")
-    c = site.machine("c", lan="fd00:223::/64")
-    until(lambda: not c.sh("ip -6 address show tentative"), 30, "its address can be used")
     c.join("master", a)
     until(lambda: sliced(a, "kubernetes") == {(6, a.address), (6, c.address)}, PATIENCE,
           "the Service `kubernetes` leads to both masters")

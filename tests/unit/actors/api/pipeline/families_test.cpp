@@ -118,6 +118,21 @@ TEST_CASE("families: a Service stays as it is when a range comes or goes") {
   CHECK(w.taken().size() == 3);
 }
 
+TEST_CASE("families: what an earlier version has stored can be edited, and put right") {
+  family_world w{"4 6"};
+  auto stored = w.add("old", json::object()).body;
+  stored["spec"]["ipFamilies"] = json::array({"IPv6"});
+  stored["metadata"].erase("resourceVersion");
+  w.store.apply({.then = {{.what = store::operation::kind::put,
+                           .key = key_of({"", "services", "default", "old"}),
+                           .value = api::encode(stored)}}});
+  CHECK(families_in_short(w.change("old", {{"selector", {{"app", "b"}}}}).body["spec"])
+        == "SingleStack 6 4");
+  CHECK(w.change("old", {{"ipFamilyPolicy", "PreferDualStack"}}).code == 422);
+  const json right{{"ipFamilyPolicy", "PreferDualStack"}, {"ipFamilies", json::array({"IPv4"})}};
+  CHECK(families_in_short(w.change("old", right).body["spec"]) == "PreferDualStack 46 46");
+}
+
 TEST_CASE("families: a Node has a subnet of each, and may gain the second") {
   family_world w{"4 6"};
   auto set_subnets = [&](const json& all) {
