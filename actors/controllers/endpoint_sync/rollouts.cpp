@@ -34,6 +34,58 @@ bool takes_pods(const control::cache& c, const control::action& a) {
               < number_at(*set->body, {"spec", "replicas"});
 }
 
+const control::target& target_of(const control::action& take) {
+  const auto* change = std::get_if<control::patch>(&take);
+  return change != nullptr ? change->at : std::get<control::remove>(take).at;
+}
+
+using takes_by_name = std::map<std::string, control::actions>;
+
+/// The writes that take pods, each with the Events that follow it.
+takes_by_name takes_in(const control::cache& c, const control::actions& plan) {
+  takes_by_name out;
+  control::actions* to = nullptr;
+  for (const auto& a : plan) {
+    if (!std::holds_alternative<control::emit>(a))
+      to = takes_pods(c, a) ? &out[target_of(a).name] : nullptr;
+    if (to != nullptr)
+      to->push_back(a);
+  }
+  return out;
+}
+
+/// Of two takes from one object, that which takes less, with the preconditions of the later.
+control::actions lesser_take(control::actions earlier, const control::actions& later) {
+  auto* was = std::get_if<control::patch>(&*earlier.begin());
+  const auto* is = std::get_if<control::patch>(&later.front());
+  if (was == nullptr || is == nullptr
+      || number_at(was->body, {"spec", "replicas"}) <= number_at(is->body, {"spec", "replicas"}))
+    return later;
+  was->at = is->at;
+  return earlier;
+}
+
+/// The plan in its order. Of its `takes` only what is `granted` stays.
+control::actions held_back(const control::cache& c, control::actions plan,
+                           const takes_by_name& takes, const takes_by_name& granted) {
+  control::actions out;
+  bool in_take = false;
+  for (auto& a : plan) {
+    const bool is_event = std::holds_alternative<control::emit>(a);
+    in_take = is_event ? in_take : takes_pods(c, a);
+    if (!in_take) {
+      out.push_back(std::move(a));
+    } else if (!is_event) {
+      const auto& from = target_of(a);
+      if (const auto was = granted.find(from.name);
+          was != granted.end() && target_of(was->second.front()).uid == from.uid
+          && takes_pods(c, was->second.front()))
+        out.append(lesser_take(was->second, takes.at(from.name)));
+    }
+  }
+  return out;
+}
+
 /// Of these pods, about those that are ready. The others are dropped from `names`.
 await_rules about_ready(const control::cache& c, const std::string& ns,
                         std::set<std::string>& names) {
@@ -106,24 +158,16 @@ control::emit rollouts::event(const api::metadata& owner, const char* reason,
           .message = std::move(message)};
 }
 
-control::actions rollouts::release(const api::metadata& owner, rollout& r,
-                                   control::actions plan) const {
-  auto was = std::exchange(r.held, std::nullopt).value_or(hold{});
-  if (was.missing.empty() && !r.asked.empty())
-    was.missing = "the nodes";
-  r.asked.clear();
-  control::actions out;
+control::actions rollouts::end_hold(const api::metadata& owner, rollout& r) const {
+  const auto was = std::exchange(r.held, std::nullopt).value_or(hold{});
   if (!was.missing.empty())
-    out.push_back(event(owner, unconfirmed_reason,
-                        "The rollout goes on, but its new pods may be missing from service rules: "
-                        "no confirmation from "
-                          + was.missing + " within endpointSyncLimit"));
-  else if (was.announced)
-    out.push_back(event(owner, confirmed_reason, "The nodes' service rules have the new pods"));
-  else
-    return plan;
-  out.append(std::move(plan));
-  return out;
+    return {event(owner, unconfirmed_reason,
+                  "The rollout goes on, but its new pods may be missing from service rules: no "
+                  "confirmation from "
+                    + was.missing + " within endpointSyncLimit")};
+  if (was.announced)
+    return {event(owner, confirmed_reason, "The nodes' service rules have the new pods")};
+  return {};
 }
 
 rollouts::verdict rollouts::judge(const control::cache& c, const std::string& key,
@@ -139,33 +183,48 @@ rollouts::verdict rollouts::judge(const control::cache& c, const std::string& ke
     all_.erase(key);
     return {std::move(plan), {}};
   }
+  const auto& meta = owner->meta;
   auto& r = all_[key];
-  if (!is_step) {
-    if (r.held && r.held->announced)
-      plan = release(owner->meta, r, std::move(plan));
-    r.held.reset();
-    return {std::move(plan), {}};
-  }
-  if (r.uid != owner->meta.uid)
-    r = {.uid = owner->meta.uid, .changed = pods_of(c, owner->meta)};
+  if (r.uid != meta.uid)
+    r = {.uid = meta.uid, .changed = pods_of(c, meta)};
   verdict out;
-  if (r.asked.empty()) {
-    r.asked = std::exchange(r.changed, {});
-    out.ask = about_ready(c, ns, r.asked);
-    out.round = r.round = ++rounds_;
+  takes granted;
+  if (r.held && r.held->confirmed) {
+    granted = std::exchange(r.wished, {});
+    out.plan = end_hold(meta, r);
   }
-  if (!r.held)
-    r.held = {.since = now};
-  const auto left = r.held->since + limit_ - now;
-  if (r.asked.empty() || left <= 0s)
-    return {release(owner->meta, r, std::move(plan)), {}};
-  if (now - r.held->since >= answer_within && !r.held->missing.empty()
-      && !std::exchange(r.held->announced, true))
-    out.plan.push_back(event(owner->meta, waiting_reason,
+  std::optional<await_rules> question;
+  if (is_step && r.asked.empty()) {
+    r.asked = std::exchange(r.changed, {});
+    question = about_ready(c, ns, r.asked);
+  }
+  const auto since = r.held ? r.held->since : now;
+  if (!is_step || r.asked.empty() || now - since >= limit_) {
+    if (is_step && !r.asked.empty() && r.held && r.held->missing.empty())
+      r.held->missing = "the nodes";
+    r.changed.merge(r.asked);
+    r.asked.clear();
+    if (is_step) // nothing is waited for twice
+      r.changed.clear();
+    r.round = 0;
+    out.plan.append(end_hold(meta, r));
+    out.plan.append(std::move(plan));
+    return out;
+  }
+  auto wished = takes_in(c, plan);
+  auto& held = r.held ? *r.held : r.held.emplace(hold{.since = now});
+  if (now - since >= answer_within && !held.missing.empty() && !std::exchange(held.announced, true))
+    out.plan.push_back(event(meta, waiting_reason,
                              "The rollout goes on once the nodes' service rules have its new pods: "
                              "waiting for "
-                               + r.held->missing));
-  out.plan.push_back(control::again{std::min<duration>(left, answer_within)});
+                               + held.missing));
+  out.plan.append(held_back(c, std::move(plan), wished, granted));
+  out.plan.push_back(control::again{std::min<duration>(since + limit_ - now, answer_within)});
+  if (question) {
+    r.wished = std::move(wished);
+    out.ask = std::move(question);
+    out.round = r.round = ++rounds_;
+  }
   return out;
 }
 
@@ -177,8 +236,10 @@ void rollouts::answered(const std::string& key, std::uint64_t round, const rules
   if (!said.done)
     r.changed.merge(r.asked);
   r.asked.clear();
-  if (r.held)
+  if (r.held) {
     r.held->missing = said.missing;
+    r.held->confirmed = said.done;
+  }
 }
 
 } // namespace troupe::endpoint_sync

@@ -18,6 +18,8 @@ struct workload_kind {
 const workload_kind* workload_of(const std::string& controller);
 
 /// A workload's pods are read once, at the first step of a rollout; later only those that changed.
+/// The rest of a plan is not held back. Where more pods have become ready during a wait, the step
+/// goes as far as it was planned before them, so a large rollout never waits for a quiet moment.
 class rollouts {
 public:
   rollouts(workload_kind kind, duration limit) : kind_(std::move(kind)), limit_(limit) {}
@@ -37,16 +39,19 @@ public:
   void answered(const std::string& key, std::uint64_t round, const rules_progress& said);
 
 private:
+  using takes = std::map<std::string, control::actions>; // by object: the write, and its Events
   struct hold {
     instant since{};
     std::string missing{};
     bool announced = false;
+    bool confirmed = false;
   };
   struct rollout {
     std::string uid;
     std::set<std::string> changed{}; // pods, by name
     std::set<std::string> asked{};   // likewise, of the open question
     std::uint64_t round = 0;         // of that
+    takes wished{};                  // by the plan at its time
     std::optional<hold> held{};
   };
 
@@ -54,8 +59,8 @@ private:
                                               const api::metadata& owner) const;
   [[nodiscard]] control::emit event(const api::metadata& owner, const char* reason,
                                     std::string message) const;
-  [[nodiscard]] control::actions release(const api::metadata& owner, rollout& r,
-                                         control::actions plan) const;
+  /// Answers the Event that is due, if any.
+  [[nodiscard]] control::actions end_hold(const api::metadata& owner, rollout& r) const;
 
   workload_kind kind_;
   duration limit_;
