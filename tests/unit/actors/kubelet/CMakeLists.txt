@@ -1,6 +1,7 @@
 troupe_test(unit_actors_kubelet PCH
   SOURCES pods.cpp small_api.cpp plan_test.cpp values_test.cpp make_test.cpp kubelet_test.cpp ends_test.cpp others_test.cpp limits_test.cpp streams_test.cpp gate_test.cpp backends_test.cpp
           changes_test.cpp starts_test.cpp recollection_test.cpp bounds_test.cpp references_test.cpp idle_test.cpp
+          leaving_test.cpp
   USES actors_kubelet_server actors_kernel_simulated runtime_fake)
 
 # On a real containerd; skipped unless root.

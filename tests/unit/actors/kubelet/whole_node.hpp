@@ -88,7 +88,8 @@ struct showing_host : runtime::host {
 
 struct node {
   explicit node(fake::options with = {}, engine::pulls pulls = engine::pulls::together,
-                std::uint32_t starts = 0)
+                std::uint32_t starts = 0,
+                const std::function<void(deterministic&, kubelet::settings&)>& adjust = {})
       : world(1)
       , api(std::make_shared<small_api>())
       , runtime(std::make_shared<std::shared_ptr<fake::driver>>()) {
@@ -121,6 +122,8 @@ struct node {
     s.starts = engine::turns{starts};
     s.files = world.world.make_pool(world.process, 2);
     s.probes = world.world.make_pool(world.process, 4);
+    if (adjust)
+      adjust(world, s);
     auto parts = assemble(world.process, s);
     node_version = parts.node_version;
     root = kernel::spawn_supervisor(world.at("kubelet"), parts.tree);

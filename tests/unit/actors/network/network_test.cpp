@@ -130,6 +130,28 @@ TEST_CASE("network actor: an endpoint's change reaches the proxy within millisec
         == std::vector<netd::endpoint>{{"10.244.1.2", 8080}});
 }
 
+TEST_CASE("network actor: it confirms a revision only when the kernel has it") {
+  fixture f;
+  auto confirmed = [&](revision wanted) {
+    return f.world.ask<endpoint_sync::rules_applied>(f.actor, endpoint_sync::confirm_rules{wanted})
+      .value()
+      .upto;
+  };
+  CHECK(confirmed({}) == revision{});
+  f.known();
+  const auto before = confirmed({});
+  CHECK(before == revision{2});
+  f.proxy->failures = 1000;
+  f.tell("endpointslices", {added(slice("web-1", "web", "10.244.1.2"))});
+  CHECK(confirmed(f.upto) == before);
+  f.proxy->failures = 0;
+  CHECK(confirmed(f.upto) == f.upto);
+  CHECK(f.proxy->seen.size() == 2);
+  f.tell("endpointslices", {added(slice("web-1", "web", "10.244.1.2"))}); // no rule changes
+  CHECK(confirmed(f.upto) == f.upto);
+  CHECK(f.proxy->seen.size() == 2);
+}
+
 TEST_CASE("network actor: its Node says what the node accepts, and a refusal is shown") {
   fixture f;
   auto show = [&](const std::string& text) {

@@ -57,6 +57,31 @@ TEST_CASE("usage: both versions of control groups say the same") {
   }
 }
 
+TEST_CASE("usage: which sockets are clients of a pod's servers") {
+  temporary_directory made;
+  const auto root = made.path();
+  std::filesystem::create_directories(root + "/cpuacct/pod");
+  std::filesystem::create_directories(root + "/7/net");
+  std::ofstream{root + "/cpuacct/pod/cgroup.procs"} << "7\n8\n";
+  const kernel_files from{root, root};
+  CHECK_FALSE(from.has_clients("/pod"));
+  const std::string head = "  sl  local_address rem_address   st tx_queue rx_queue\n";
+  const std::string any(32, '0');
+  std::ofstream{root + "/7/net/tcp6"} << head << " 0: " << any << ":1F90 " << any
+                                      << ":0000 0A 0:0\n";
+  for (const auto& [socket, counts] : std::map<std::string, bool>{
+         {"0201F40A:1F90 0301F40A:C001 01", true},  // established
+         {"0201F40A:1F90 0301F40A:C001 03", true},  // in its handshake
+         {"0201F40A:1F90 0301F40A:C001 08", true},  // the client has said all
+         {"0201F40A:1F90 0301F40A:C001 06", false}, // TIME_WAIT
+         {"0201F40A:C001 0301F40A:1F90 01", false}, // the pod is the client
+         {"0100007F:1F90 0100007F:C001 01", false},
+         {"broken", false}}) {
+    std::ofstream{root + "/7/net/tcp"} << head << " 0: " << socket << " 0:0\n";
+    CHECK_MESSAGE(from.has_clients("/pod") == counts, socket);
+  }
+}
+
 TEST_CASE("usage: however often it is read, a steady load has its rate over 10 to 20 s") {
   random_source chance{18};
   rates past;

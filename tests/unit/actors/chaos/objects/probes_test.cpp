@@ -96,6 +96,21 @@ probes::tally tally_of(std::string_view requests, double budget) {
   return out;
 }
 
+TEST_CASE("probes: only a request that had its connection at a power cut was in flight") {
+  const std::vector<blow> cut{{1, start, {.kind = fault_kind::power_off, .process = "n1"}}};
+  const failure unanswered{reason::timeout, "no answer"};
+  CHECK(probes::was_in_flight(start - 1s, unanswered, cut));
+  CHECK_FALSE(probes::was_in_flight(start + 1s, unanswered, cut));
+  CHECK_FALSE(probes::was_in_flight(start, {reason::unavailable, "refused"}, cut));
+  CHECK_FALSE(probes::was_in_flight(start, unanswered, {{1, start, {.process = "n1"}}}));
+  probes::tally counts{{.url = "U", .budget = 0}};
+  counts.excused(counts.sent(start));
+  counts.answered(counts.sent(start), {});
+  counts.close();
+  CHECK(!counts.broken());
+  CHECK(counts.summary() == "Of 2 requests to U none failed, except 1 in flight at a power cut.");
+}
+
 TEST_CASE("probes: the budget and the longest outage") {
   auto within = tally_of(".rrrr.....r.", 0.5);
   CHECK(!within.broken());

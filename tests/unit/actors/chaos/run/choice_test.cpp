@@ -177,6 +177,8 @@ TEST_CASE("chaos victims: pods of the named workload that run") {
   CHECK(found("do: kill-container", {"deployment/web"}) == names{"a"});
   CHECK(found("do: kill-container, container: side", {}).empty());
   CHECK(!choose_pod({}, rule_of("do: delete-pod"), {}, "<html>", {}));
+  const auto rolled = choose_pod({}, rule_of("do: roll-workload"), {}, list, {"pod/other"});
+  CHECK(rolled.value().faults.at(0).workload == "deployment/web-2");
 }
 
 } // namespace troupe::chaos::testing

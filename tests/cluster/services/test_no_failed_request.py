@@ -1,0 +1,186 @@
+"""Rolling updates fail no request, and a power cut only those in flight (docs/rollouts.md)."""
+import asyncio
+import contextlib
+import os
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.harness import ROOT, Client, Cluster, until
+from tests.harness.chaos_run import ChaosRun
+from tests.harness.packages import released_program
+from tests.harness.pod_network import NODE_PORT, Web
+from tests.harness.site import Machine, Site
+
+pytestmark = [pytest.mark.root, pytest.mark.timeout(900)]
+EXAMPLES = f"{ROOT}/examples/chaos"
+ROLL = {"do": "roll-workload", "at": "1s", "every": "6s"}
+containers, long, alone = pytest.mark.containers, pytest.mark.long, pytest.mark.alone
+two_nodes = pytest.mark.shape(masters=1, nodes=2)
+
+
+@contextlib.contextmanager
+def busy_cores() -> Iterator[None]:
+    spinners = [subprocess.Popen([sys.executable, "-c", "while True: pass"]) for _ in os.sched_getaffinity(0)]
+    try:
+        yield
+    finally:
+        for one in spinners:
+            one.kill()
+            one.wait()
+
+
+def under_requests(lasts: str, *faults: dict[str, str]) -> dict[str, Any]:
+    probe = {"url": "service/web", "every": "2ms", "deadline": "20s", "budget": "0%", "exceptInFlight": True}
+    return {"for": lasts, "workload": {"manifests": [f"{EXAMPLES}/abrupt.yaml"]}, "faults": faults,
+            "expect": {"ready": "deployment/web", "probes": probe}}
+
+
+def outcome_of(cluster: Cluster, scenario: str | dict[str, Any]) -> dict[str, Any]:
+    with ChaosRun(cluster, scenario, "--seed", "1") as run:
+        return run.outcome(within=600)
+
+
+def holds(cluster: Cluster, scenario: str | dict[str, Any], faults: int, requests: int) -> None:
+    outcome = outcome_of(cluster, scenario)
+    assert outcome["verdict"] == "held", outcome["headline"]
+    assert sum("skipped" not in one for one in outcome["faults"]) >= faults
+    said = outcome["invariants"]["probes"]["sentence"]
+    assert "none failed" in said and int(said.split()[1]) >= requests, said
+
+
+@containers
+@two_nodes
+def test_a_rolling_update_and_a_power_cut(cluster: Cluster) -> None:
+    holds(cluster, under_requests("6s", {"do": "roll-workload", "at": "0s"},
+                                  {"do": "power-off", "at": "5s", "for": "1s"}), faults=2, requests=1000)
+
+
+@containers
+@two_nodes
+def test_a_slow_node_is_waited_for_and_named(cluster: Cluster, admin: Client, namespace: str) -> None:
+    def situation(of: str) -> str:
+        return cluster.troupe("why", of, "-n", namespace)
+
+    def reasons(name: str) -> set[str]:
+        events = admin.get(f"/api/v1/namespaces/{namespace}/events").ok()["items"]
+        return {one["reason"] for one in events if one["involvedObject"]["name"] == name}
+
+    def pause_node_2() -> None:
+        admin.post("/troupe/chaos/strike", {"do": "pause-actor", "process": "node-2", "actor": "network",
+                                            "for": "5m"}).ok()
+
+    cluster.kubectl("-n", namespace, "apply", "-f", f"{EXAMPLES}/abrupt.yaml")
+    cluster.kubectl("-n", namespace, "rollout", "status", "deploy/web", timeout=200)
+    pod = cluster.get("pods", "-n", namespace)["items"][0]["metadata"]["name"]
+    try:
+        pause_node_2()
+        admin.delete(f"/api/v1/namespaces/{namespace}/pods/{pod}").ok()
+        until(lambda: "WaitingForServiceRules" in reasons(pod), 60, "the pod waits")
+        said = situation(f"pod/{pod}") if "Killing" not in reasons(pod) else ""
+        assert "waiting for node-2" in said or "Killing" in reasons(pod), said  # a busy machine may miss the wait
+        until(lambda: {"ServiceRulesUnconfirmed", "Killing"} <= reasons(pod), 60, "it is stopped at the limit")
+        cluster.kubectl("-n", namespace, "rollout", "restart", "deploy/web")
+        until(lambda: "ServiceRulesUnconfirmed" in reasons("web"), 60, "the rollout goes on, and warns")
+    finally:
+        admin.post("/troupe/chaos/heal", None).ok()
+
+
+@long
+@alone
+@containers
+@two_nodes
+def test_twenty_rolling_updates_on_busy_cores(cluster: Cluster) -> None:
+    with busy_cores():
+        holds(cluster, f"{EXAMPLES}/rolling-updates.yaml", faults=20, requests=55_000)
+
+
+@long
+@alone
+@containers
+@pytest.mark.shape(masters=1, nodes=2, sets=("endpointSyncLimit=0s",))
+def test_without_the_wait_requests_fail(cluster: Cluster) -> None:
+    """A node is 300 ms behind, as in the next test."""
+    outcome = outcome_of(cluster, under_requests("6s", ROLL, lagging("10s")))
+    assert outcome["invariants"]["probes"]["is"] == "broken", outcome["headline"]
+
+
+def lagging(lasts: str) -> dict[str, str]:
+    return {"do": "delay-messages", "process": "node-2", "actor": "network", "type": "client.informed", "by": "300ms",
+            "at": "0s", "for": lasts}
+
+
+@long
+@alone
+@containers
+@pytest.mark.shape(masters=3, nodes=2)
+def test_a_node_lags_while_leaders_are_killed(cluster: Cluster) -> None:
+    kills = {"do": "kill-process", "process": "leader", "at": "2s", "every": "7s..9s"}
+    holds(cluster, under_requests("30s", ROLL, lagging("35s"), kills), faults=8, requests=10_000)
+
+
+@long
+@alone
+@containers
+@two_nodes
+def test_three_power_cuts(cluster: Cluster) -> None:
+    holds(cluster, f"{EXAMPLES}/power-cut.yaml", faults=3, requests=25_000)
+
+
+async def fate_of_request(address: str) -> tuple[str, float, float]:
+    """How it ended, when it was sent, and how long it took."""
+    sent, fate = time.monotonic(), "no connection"
+    with contextlib.suppress(OSError, asyncio.TimeoutError):
+        reader, writer = await asyncio.wait_for(asyncio.open_connection(address, NODE_PORT), 10)
+        with contextlib.closing(writer):
+            fate = "in flight"
+            writer.write(b"GET / HTTP/1.0\r\n\r\n")
+            if (await asyncio.wait_for(reader.read(), 10)).startswith(b"HTTP/1.1 200"):
+                fate = "served"
+    return fate, sent, time.monotonic() - sent
+
+
+async def requests_around_power_cut(entrance: Machine, victim: Machine) -> list[tuple[str, float, float]]:
+    """500 a second, for 1 s before and 4 s after it."""
+    began, all_sent = time.monotonic(), []
+    for number in range(2500):
+        await asyncio.sleep(began + number / 500 - time.monotonic())
+        all_sent.append(asyncio.create_task(fate_of_request(entrance.address)))
+        if number == 500:  # as a machine's, its link goes first and says nothing
+            subprocess.run(["ip", "link", "set", victim.port, "nomaster"], check=True)
+    return await asyncio.gather(*all_sent)
+
+
+@long
+@alone
+def test_a_machine_that_falls_silent_fails_only_what_was_in_flight(site: Site) -> None:
+    """Unlike the fault power-off, it closes no link: the master has to miss its heartbeats."""
+    web = Web(site.machine("n1"), site.machine("n2"), words=())
+    web.wait_working()
+    fates = asyncio.run(requests_around_power_cut(*web.nodes))
+    late = [took for fate, _, took in fates if fate == "served" and took > 0.9]
+    failed = [(fate, sent - fates[500][1]) for fate, sent, _ in fates if fate != "served"]
+    print(f"{len(fates)} requests: {len(failed)} failed, {len(late)} were late, the slowest took {max(late):.2f} s")
+    assert len(late) > 50
+    assert all(fate == "in flight" and since_cut < 0.5 for fate, since_cut in failed), failed
+
+
+@long
+@pytest.mark.timeout(3600)  # the released program may have to be built
+@pytest.mark.parametrize("released", ["n1", "n2"], ids=["released master", "released node"])
+def test_nothing_waits_for_a_released_version(site: Site, released: str) -> None:
+    machines = [site.machine(name, program=released_program()) if name == released else site.machine(name)
+                for name in ("n1", "n2")]
+    master = Web(*machines, words=()).master
+    master.kubectl("create", "namespace", "abrupt")
+    master.kubectl("-n", "abrupt", "apply", "-f", "-", stdin=Path(EXAMPLES, "abrupt.yaml").read_text())
+    for verb in ("status", "restart", "status"):
+        master.kubectl("-n", "abrupt", "rollout", verb, "deploy/web")
+    until(lambda: len(master.get("pods", "-n", "abrupt")["items"]) == 3, 60, "the old pods are gone")
+    reasons = {one["reason"] for one in master.get("events", "-n", "abrupt")["items"]}
+    assert "Killing" in reasons and "ServiceRulesUnconfirmed" not in reasons
