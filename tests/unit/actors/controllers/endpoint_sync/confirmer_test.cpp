@@ -87,12 +87,13 @@ struct master {
                                  {{"spec", spec}}));
   }
   /// Null: `p` is not in it.
-  void slice(const json& conditions, std::uint64_t version, const char* name = "web-1") {
+  void slice(const json& conditions, std::uint64_t version, const std::string& name = "web-1") {
     const json one{{"addresses", {"10.244.1.2"}},
                    {"conditions", conditions},
                    {"targetRef", {{"uid", conditions.is_null() ? "other" : "p"}}}};
     inform("endpointslices", object_of("EndpointSlice", name, revision{version}, "Service/web",
-                                       {{"endpoints", json::array({one})}}));
+                                       {{"endpoints", json::array({one})},
+                                        {"addressType", name.ends_with("v6") ? "IPv6" : "IPv4"}}));
   }
   void apply(std::uint64_t version) {
     for (auto& [name, state] : nodes)
@@ -140,6 +141,18 @@ TEST_CASE("confirmer: a question is answered as soon as the change has come") {
     CHECK(m.ask() == (of_service ? "needless" : "done"));
     CHECK(m.world.now() - began < 300ms);
   }
+}
+
+TEST_CASE("confirmer: a pod with two addresses must be in the slices of both families") {
+  master m;
+  m.apply(99);
+  m.service({{"clusterIPs", json::array({"10.96.0.9", "fd00:96::9"})}});
+  auto both = about_p(false);
+  both.pods[0].addresses.emplace_back("fd00:244::2");
+  CHECK(m.ask(about_p(false)) == "done");
+  CHECK(m.ask(both) == slices_of_web);
+  m.slice(ready, 12, "web-v6");
+  CHECK(m.ask(both) == "done");
 }
 
 TEST_CASE("confirmer: what the slices must show") {
