@@ -20,7 +20,9 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from cluster import ROOT, SLOWNESS, TROUPE, Failed, example_images, until
+from cluster import ROOT, SLOWNESS, TROUPE, Cluster, Failed, example_images, until
+
+from .client import Client
 
 LAN = "10.223.0.0/24"
 DATA = "/var/lib/troupe"  # on each machine, with master/ and node/
@@ -53,6 +55,13 @@ def _remove_group(group: Path) -> bool:
     for folder, _, _ in os.walk(group, topdown=False):
         os.rmdir(folder)
     return True
+
+
+class _Running(Cluster):
+    """What a Client needs of a master that runs already."""
+
+    def __init__(self, master: "Machine") -> None:
+        self.dir, self.kubeconfig = str(master.dir), str(master.path(f"{DATA}/master/kubeconfig"))
 
 
 class Machine:
@@ -215,6 +224,9 @@ class Machine:
         shutil.copy(Path(_images(), name), self.path(self.environment["HOME"]))
 
     # On a master:
+    def admin(self) -> Client:
+        return Client(_Running(self), address=(self.address, 6443))
+
     def kubectl(self, *words: str, **more: Any) -> str:
         return self.run("kubectl", "--kubeconfig", f"{DATA}/master/kubeconfig", *words, **more)
 

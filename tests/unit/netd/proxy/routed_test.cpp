@@ -125,6 +125,41 @@ TEST_CASE("proxy: iptables mode shares its tables with a firewall that drops, or
   });
 }
 
+result<void> pass_firewalls(const tested_mode& mode) {
+  small_site site;
+  CHECK_RETURN(site.make());
+  const named_server on_node{"192.0.2.1", 6443};
+  CHECK_RETURN(shell("nft add table inet wall; for at in input forward; do nft add chain inet wall "
+                     "$at \"{ type filter hook $at priority 0; policy drop; }\"; done; "
+                     "iptables-nft -P INPUT DROP; iptables-nft -P FORWARD DROP"));
+  OR_RETURN(auto table, open_mode(mode));
+  CHECK_RETURN(table->apply(routed_ways()));
+  CHECK_RETURN(
+    inside(site.world, [] { return expect_answer("192.0.2.1", 30080, "silence", "at first"); }));
+  firewall::tend({.pods = options.cluster_cidr,
+                  .bridge = "cbr0",
+                  .pod = "10.244.1.2",
+                  .address = "192.0.2.1",
+                  .uplink = "uplink",
+                  .ipvs = mode.name == "ipvs"},
+                 true);
+  const std::string gateway = "10.244.1.1";
+  CHECK_RETURN(inside(site.world, [&]() -> result<void> {
+    CHECK_RETURN(expect_answer("192.0.2.1", 30080, gateway, "a node port"));
+    CHECK_RETURN(expect_answer("192.0.2.1", 30081, "192.0.2.9", "the policy Local"));
+    return expect_answer("192.0.2.1", 6443, "silence", "the node's own port stays closed");
+  }));
+  CHECK_RETURN(inside(site.pod, [&]() -> result<void> {
+    CHECK_RETURN(expect_answer("10.96.0.20", 80, gateway, "a pod reaches itself"));
+    return expect_answer("10.96.0.1", 443, "10.244.1.2", "an endpoint on the node");
+  }));
+  return expect_answer("10.96.0.20", 80, gateway, "the node reaches a pod");
+}
+
+TEST_CASE("proxy: connections pass firewalls of nft and iptables once these are opened") {
+  in_every_mode(pass_firewalls, {ip_family::v4});
+}
+
 TEST_CASE("proxy: a neighbour in the Service range finds the node, and is reached once spared") {
   in_every_mode([](const tested_mode& mode) -> result<void> {
     const spaces::space neighbour;

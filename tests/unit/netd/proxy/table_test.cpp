@@ -161,10 +161,16 @@ result<void> change_one_endpoint(const tested_mode& mode, int services, int endp
 }
 
 TEST_CASE("proxy: from its slice to the kernel, one endpoint's change looks at few others") {
-  for (const auto& size : {std::pair{0, 3}, {0, 10'000}, {5000, 3}})
-    in_every_mode(
-      [&](const tested_mode& mode) { return change_one_endpoint(mode, size.first, size.second); },
-      {ip_family::v4});
+  std::vector<run_in_namespace> all;
+  for (const auto& mode : tested_modes) {
+    // Already 1,500 take several runs of iptables-restore. tests/bench/proxies has 10,000.
+    const int many = mode.choice.kind == proxy_kind::iptables ? 1500 : 5000;
+    for (const auto& size : {std::pair{0, 10'000}, {many, 3}})
+      all.push_back({[&mode, size] { return change_one_endpoint(mode, size.first, size.second); },
+                     ip_family::v4,
+                     {mode}});
+  }
+  run_apart(all);
 }
 
 } // namespace
