@@ -46,8 +46,11 @@ result<void> complete_networks(networks& net) {
   CHECK_RETURN(split_pair("serviceClusterIPRange", net.service_cidr,
                           "secondaryServiceClusterIPRange", net.second_service_cidr));
   respell(net.dns_address);
-  if (const auto services = parse_cidr(net.service_cidr); services && net.dns_address.empty())
-    net.dns_address = services->address(dns_number);
+  if (const auto services = parse_cidr(net.service_cidr); services && net.dns_address.empty()) {
+    const auto usual = networks{}.dns_address; // released versions took it in any range
+    net.dns_address =
+      services->holds(*ip_range::parse_address(usual)) ? usual : services->address(dns_number);
+  }
   return {};
 }
 

@@ -153,6 +153,8 @@ TEST_CASE("settings: two families are written with a comma, and stored without")
   const auto only = parse<node>(six + "nodeIP: 2001:db8::1").value();
   CHECK(only.net.dns_address == "fd00:43::a");
   CHECK(only.bind_address == "::");
+  const std::string wide = "dataDir: /x\nserviceClusterIPRange: 10.0.0.0/9";
+  CHECK(parse<node>(wide).value().net.dns_address == "10.96.0.10");
   for (const auto& [text, key] : std::vector<std::pair<std::string, std::string>>{
          {two + "secondaryClusterCIDR: fd00:44::/56", "clusterCIDR"},
          {two + "clusterDNS: fd00:43::a", "clusterDNS"},
