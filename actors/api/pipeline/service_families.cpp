@@ -72,9 +72,14 @@ void check_configured(const json& families, const std::string& policy,
 } // namespace
 
 void keep_families(json& spec, const json& was) {
-  for (const char* key : {"clusterIP", "clusterIPs", "ipFamilies", policy_key})
+  auto keep = [&](const char* key) {
     if (const auto& now = member(spec, key); (now.empty() || now == "") && was.contains(key))
       spec[key] = was[key];
+  };
+  for (const char* key : {"clusterIP", "clusterIPs", policy_key})
+    keep(key);
+  if (text_of(spec, "clusterIP") != "None") // no address binds a headless one to its families
+    keep("ipFamilies");
   if (!stays(spec, was, "clusterIP") && stays(spec, was, "clusterIPs")) // a client that knows one
     spec["clusterIPs"] = json::array({spec["clusterIP"]});
 }

@@ -77,7 +77,7 @@ void check_cluster_ips(const json& spec, const json& was, field_errors& out) {
   if (text_of(spec, "type") == "ExternalName") {
     constexpr auto why = "may not be set for ExternalName services";
     if (!address.empty() && address != "None")
-      out.forbidden(at, "may not be set when `type` is ExternalName");
+      out.forbidden(at, why);
     if (!families.empty())
       out.forbidden(spec_path / "ipFamilies", why);
     if (spec.contains("ipFamilyPolicy"))
@@ -283,7 +283,7 @@ void check_endpoint_slice(const json& tree, const json* old, field_errors& out) 
         out.invalid(at[a], address, why);
       else if (type.starts_with("IPv") && type != name_of(family_of(address))
                && (!old || member(*old, "endpoints") != endpoints)) // earlier versions took it
-        out.invalid(at[a], address, "must be a valid " + type + " address");
+        out.invalid(at, address, "must be an " + type + " address");
     }
   }
   std::set<std::string> names;

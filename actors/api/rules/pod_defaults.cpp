@@ -96,6 +96,16 @@ void request_as_a_whole(json& spec) {
       requests[name] = amount;
 }
 
+/// podIP is the first of podIPs. It counts where they differ: some clients know no other.
+void align_addresses(json& status) {
+  const auto& all = member(status, "podIPs");
+  auto listed = all.empty() ? std::string{} : text_of(all[0], "ip");
+  if (const auto first = text_of(status, "podIP"); first.empty() && !listed.empty())
+    status["podIP"] = std::move(listed);
+  else if (first != listed)
+    status["podIPs"] = json::array({{{"ip", first}}});
+}
+
 } // namespace
 
 void default_pod_spec(json& spec) {
@@ -148,6 +158,7 @@ void default_pod(json& tree) {
     status = json::object();
   if (!status.contains("phase"))
     status["phase"] = "Pending";
+  align_addresses(status);
   status["qosClass"] = qos_class(spec); // follows from the spec, whoever writes it
 }
 

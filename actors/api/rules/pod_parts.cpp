@@ -3,6 +3,7 @@
 #include "actors/api/rules/kinds.hpp"
 #include "actors/api/rules/names.hpp"
 #include "actors/api/rules/pod_running.hpp"
+#include "config/base/ip_range.hpp"
 
 #include <algorithm>
 #include <array>
@@ -83,12 +84,28 @@ void check_ends(const json& tree, const json& old, field_errors& out) {
   }
 }
 
+void check_addresses(const json& status, const char* key, field_errors& out) {
+  const auto& all = member(status, key);
+  for (std::size_t i = 0; i < all.size(); ++i)
+    if (const auto ip = text_of(all[i], "ip"); !ip_address(ip).empty())
+      out.invalid((status_path / key)[i], ip, ip_address(ip));
+  auto family = [&](std::size_t i) { return family_of(text_of(all[i], "ip")); };
+  if (all.size() > 2 || (all.size() == 2 && family(0) == family(1)))
+    out.invalid(status_path / key, all, "may specify no more than one IP for each IP family");
+}
+
 void check_status(const json& tree, const json& old, field_errors& out) {
   const auto& status = member(tree, "status");
   check_form(status, "nominatedNodeName", dns_subdomain, status_path, out);
   const auto& conditions = member(status, "conditions");
   for (std::size_t i = 0; i < conditions.size(); ++i)
     check_form(conditions[i], "type", qualified_name, (status_path / "conditions")[i], out);
+  check_addresses(status, "podIPs", out);
+  check_addresses(status, "hostIPs", out);
+  if (const auto& hosts = member(status, "hostIPs");
+      !hosts.empty() && text_of(hosts[0], "ip") != text_of(status, "hostIP"))
+    out.invalid((status_path / "hostIPs")[0] / "ip", text_of(hosts[0], "ip"),
+                "must be equal to `hostIP`");
   check_ends(tree, old, out);
 }
 

@@ -7,6 +7,7 @@
 #include "actors/api/rules/names.hpp"
 #include "actors/api/rules/runtime_class.hpp"
 #include "actors/api/rules/webhooks.hpp"
+#include "config/base/ip_range.hpp"
 
 #include <algorithm>
 #include <array>
@@ -25,6 +26,14 @@ struct kind_rules {
 };
 
 constexpr std::string_view rbac = "rbac.authorization.k8s.io";
+
+/// An IPAddress has the name of its address, so that no address has two.
+std::string canonical_address(std::string_view name) {
+  const auto address = ip_range::parse_address(std::string{name});
+  if (!address)
+    return ip_address(name);
+  return address->text() == name ? "" : "must be in canonical form (\"" + address->text() + "\")";
+}
 
 constexpr auto table = std::to_array<kind_rules>({
   {"", "configmaps", check_config_map},
@@ -68,6 +77,7 @@ constexpr auto table = std::to_array<kind_rules>({
   {"flowcontrol.apiserver.k8s.io", "prioritylevelconfigurations", check_priority_level},
   {"networking.k8s.io", "ingresses", check_ingress},
   {"networking.k8s.io", "ingressclasses"},
+  {"networking.k8s.io", "ipaddresses", nullptr, nullptr, canonical_address},
   {"networking.k8s.io", "networkpolicies", check_network_policy, default_network_policy},
   {"node.k8s.io", "runtimeclasses", check_runtime_class},
   {"policy", "poddisruptionbudgets", check_disruption_budget},

@@ -23,6 +23,8 @@ constexpr std::array all_media{media::json, media::yaml, media::protobuf};
 std::string name_for(const resource& of) {
   if (of.plural == "apiservices")
     return "v1.example.com";
+  if (of.plural == "ipaddresses")
+    return "fd00::7";
   return of.plural == "customresourcedefinitions" ? "full.example.com" : "full";
 }
 
@@ -196,6 +198,9 @@ constexpr hint hints[] = {
   {"Service", "/spec/healthCheckNodePort",
    ""}, // refused by Kubernetes for this type; dropped later
   {"Ingress", "/spec/defaultBackend", R"({"service":{"name":"a","port":{"number":80}}})"},
+  {"IPAddress", "/metadata/name", R"("fd00::7")"},
+  {"Node", "/spec/podCIDR", R"("10.1.0.0/24")"},
+  {"Node", "/spec/podCIDRs", R"(["10.1.0.0/24","fd00:1::/64"])"},
   {"PodDisruptionBudget", "/spec/maxUnavailable", ""},
   {"Pod", "/spec/containers/0/restartPolicy", R"("Always")"},
   {"Pod", "/spec/containers/0/restartPolicyRules/0/action", R"("Restart")"},
@@ -210,6 +215,10 @@ constexpr hint hints[] = {
   {"Pod", "/spec/resources/limits", R"({"cpu":"2"})"},
   {"Pod", "/spec/resources/requests", R"({"cpu":"2"})"},
   {"Pod", "/status/qosClass", R"("Burstable")"},
+  {"Pod", "/status/podIP", R"("10.1.0.7")"},
+  {"Pod", "/status/podIPs", R"([{"ip":"10.1.0.7"},{"ip":"fd00:1::7"}])"},
+  {"Pod", "/status/hostIP", R"("fd00::7")"},
+  {"Pod", "/status/hostIPs", R"([{"ip":"fd00::7"},{"ip":"10.0.0.7"}])"},
   {"Pod", "/spec/priority", ""},
   {"Pod", "/spec/preemptionPolicy", ""},
   {"Pod", "/spec/runtimeClassName", ""},

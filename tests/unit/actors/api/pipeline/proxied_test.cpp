@@ -1,4 +1,5 @@
 // Where the `proxy` subresources lead to.
+#include "actors/api/pipeline/keys.hpp"
 #include "actors/api/pipeline/proxied.hpp"
 #include "tests/support/api_world.hpp"
 
@@ -63,10 +64,17 @@ TEST_CASE("proxied: a pod is reached by its node, at its first port or the one t
   CHECK(w.to("pods", "web:http").substr(0, 3) == "400");
   CHECK(w.to("pods", "waits") == "400 address not allowed");
   for (const char* own : {"127.0.0.1", "169.254.169.254", "0.0.0.0", "224.0.0.1", "::1", "fe80::1",
-                          "::ffff:127.0.0.1", "localhost"}) {
+                          "::ffff:127.0.0.1"}) {
     w.set_status("pods", "default", "web", {{"podIP", own}});
     CHECK_MESSAGE(w.to("pods", "web") == "400 address not allowed", own);
   }
+  auto stored = w.get("", "v1", "pods", "default", "web").body; // earlier versions took any text
+  stored["status"] = {{"podIP", "localhost"}};
+  stored["metadata"].erase("resourceVersion");
+  w.store.apply({.then = {{.what = store::operation::kind::put,
+                           .key = key_of({"", "pods", "default", "web"}),
+                           .value = api::encode(stored)}}});
+  CHECK(w.to("pods", "web") == "400 address not allowed");
   w.set_status("pods", "default", "web", {{"podIP", "fd00::7"}});
   CHECK(w.to("pods", "web") == "n1 http/fd00::7/8080");
   for (auto verb : {api::verb::create, api::verb::update, api::verb::patch, api::verb::remove})
