@@ -218,6 +218,7 @@ class Machine:
         for archive in Path(_images()).glob(archives):
             shutil.copy(archive, self.path("/tmp/image.tar"))
             self.run("ctr", "--address", socket, "-n", "k8s.io", "images", "import", "/tmp/image.tar")
+            self.path("/tmp/image.tar").unlink()
 
     def bring_image(self, name: str = "busybox.tar") -> None:
         """That archive, into its administrator's directory."""

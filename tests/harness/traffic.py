@@ -4,6 +4,7 @@ A server greets with its name and the address that it sees, and then sends back 
 import contextlib
 import errno
 import functools
+import itertools
 import os
 import random
 import socket
@@ -22,6 +23,7 @@ PATIENCE = 20 * SLOWNESS  # seconds, for an answer that must come
 MOMENT = 1.2 * SLOWNESS  # for one that must not; a lost SYN is repeated within it
 REFUSED, SILENT, UNREACHABLE = "refused", "silent", "unreachable"
 Address = tuple[str, int]
+_UDP_PORTS = itertools.cycle(range(12000, 30000))  # with the port of an earlier flow, a flow would take that one's way
 
 
 class Place:
@@ -40,7 +42,9 @@ class Place:
                   protocol: int = 0) -> Iterator[socket.socket]:
         with self.make(kind, protocol) as one:
             one.settimeout(patience)
-            if self.source:
+            if kind == socket.SOCK_DGRAM:
+                one.bind((self.source, next(_UDP_PORTS)))
+            elif self.source:
                 one.bind((self.source, 0))
             one.connect(to)
             yield one

@@ -102,7 +102,7 @@ class Stage:
             self.addresses[name] = self.api("GET", f"/api/v1/namespaces/default/pods/{name}")["status"]["podIP"]
             pid = node.run("pgrep", "-xf", f"sleep {ord(name)}d")
             self._serve(name, node.path(f"/proc/{pid}/ns/net"), {name: 8080, f"{name}2": 8081})
-        self.add_service("remote", "d", node_port=30082)
+        self.add_service("remote", "d", node_port=30072)
         self.settle_services()
 
     def _serve(self, name: str, namespace: Path, ports: dict[str, int], source: str = "") -> None:
@@ -191,13 +191,24 @@ class Stage:
             until(lambda one=node: has_it(one), PATIENCE, f"{node.name} has settled on {mode}")
         if mode.carrier == "bgp":
             until(self.router.has_learned_all, PATIENCE, "the router knows all subnets")
+        until(self._all_pods_serve, PATIENCE, "all pods are in their Services")
+        self.settle_services()
+
+    def _all_pods_serve(self) -> bool:
+        """Those of a node that was away for long have left them."""
+        pods = self.api("GET", "/api/v1/namespaces/default/pods")["items"]
+        slices = self.api("GET", SLICES)["items"]
+        ready = [one["conditions"]["ready"] for its in slices for one in its.get("endpoints") or []
+                 if "targetRef" in one]
+        return sum(ready) == sum(label.startswith("in-") for pod in pods for label in pod["metadata"].get("labels", {}))
 
     @contextlib.contextmanager
-    def connections(self, to_services: bool = True) -> Iterator[None]:
-        """None of them may break meanwhile."""
+    def connections(self, to_services: bool = True, masqueraded: bool = True) -> Iterator[None]:
+        """None of them may break meanwhile. `masqueraded`: also those that a node masquerades to a far pod."""
         ways = [("a", "c", 8080), ("a", "d", 8080), ("n2", "e", 8080), ("e", "outside", 9000), ("outside", "far", 8090)]
         if to_services:
-            ways += [("a", "remote", 80), ("e", "remote", 80), ("n2", "remote", 80), ("outside", "n1", 30082)]
+            ways += [("a", "remote", 80), ("e", "remote", 80), ("outside", "far", 30072)]
+            ways += [("n2", "remote", 80), ("outside", "n1", 30072)] if masqueraded else []
         with contextlib.ExitStack() as all_of_them:
             for client, host, port in ways:
                 all_of_them.enter_context(
@@ -212,7 +223,7 @@ class Stage:
     def roll_to(self, mode: Mode) -> None:
         """One node after the other, as docs/networks.md and docs/proxies.md say."""
         ends_connections = self.mode.proxy in ("ipvs", "userspace") and mode.proxy != self.mode.proxy
-        with self.connections(to_services=not ends_connections):
+        with self.connections(not ends_connections, masqueraded=self.mode.device(far=True) == mode.device(far=True)):
             self.router.carry(self.mode, mode, any_source=True)
             for node in self.nodes.values():
                 self.restart(node, *mode.words(node))

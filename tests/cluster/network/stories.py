@@ -39,7 +39,7 @@ def affinity_at_the_cluster_ip(stage: Stage) -> None:
 
 
 def affinity_at_the_node_port(stage: Stage) -> None:
-    _sticks(stage, "outside", (stage.addresses["far"], 30086))
+    _sticks(stage, "outside", (stage.addresses["far"], 30076))
 
 
 def affinity_ends_with_its_endpoint(stage: Stage) -> None:
@@ -68,9 +68,12 @@ def _flow_follows(stage: Stage, client: str, node: str | None) -> None:
         to = (stage.addresses[node], made["spec"]["ports"][1]["nodePort"]) if node else _at(made)
         with stage.places[client].connected(to, socket.SOCK_DGRAM, MOMENT) as flow:
             # When the last endpoint goes, kube-proxy leaves the flow with it.
-            for endpoints in ("", "d", "c", "b") if stage.mode.judged else ("", "d", "c", "", "b"):
+            for endpoints, answer in (("", REFUSED), ("d", "d"), ("c", "c"),
+                                      ("", "c" if stage.mode.judged else REFUSED), ("b", "b")):
                 stage.set_endpoints(made["metadata"]["name"], endpoints)
-                _becomes(endpoints or REFUSED, lambda: outcome(lambda: exchange(flow)))
+                if not endpoints:
+                    stage.settle_services("n1")
+                _becomes(answer, lambda: outcome(lambda: exchange(flow)))
 
 
 def a_udp_flow_follows_the_endpoints(stage: Stage) -> None:
@@ -98,7 +101,7 @@ def a_deleted_service_answers_no_more(stage: Stage) -> None:
 
 def health_checks_count_a_node_s_endpoints(stage: Stage) -> None:
     for node, wanted in (("n1", (200, 1)), ("n2", (503, 0)), ("far", (200, 1))):
-        with stage.places["outside"].connected((stage.addresses[node], 30184)) as connection:
+        with stage.places["outside"].connected((stage.addresses[node], 30069)) as connection:
             connection.sendall(b"GET /healthz HTTP/1.0\r\n\r\n")
             with http.client.HTTPResponse(connection) as answer:
                 answer.begin()

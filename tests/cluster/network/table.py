@@ -9,18 +9,19 @@ from .stage import OUTSIDE, Stage
 
 
 def add_services(stage: Stage) -> None:
+    """The node ports are among the first 86, which no Service gets by chance."""
     add = stage.add_service
-    add("web", "bcd", 30080, ports=[{"name": "second", "port": 81, "targetPort": "second", "nodePort": 30081}])
+    add("web", "bcd", 30070, ports=[{"name": "second", "port": 81, "targetPort": "second", "nodePort": 30071}])
     add("near", "b")
-    add("host", "h", 30088, to=9000)
+    add("host", "h", 30078, to=9000)
     add("external", "bcd", externalIPs=["192.0.2.10", "203.0.113.10"])
     add("balanced", "bcd", balancer=("192.0.2.11",))
-    add("guarded", "d", 30087, balancer=("192.0.2.12",), loadBalancerSourceRanges=[OUTSIDE["outside"] + "/32"])
-    add("empty", "", 30083, balancer=("192.0.2.13",))
-    add("local", "bd", 30084, balancer=("192.0.2.14", "198.18.0.14", "203.0.113.14"), externalTrafficPolicy="Local",
-        healthCheckNodePort=30184, externalIPs=["203.0.113.15"])
-    add("inner", "bd", 30085, internalTrafficPolicy="Local")
-    add("sticky", "bcd", 30086, sessionAffinity="ClientIP")
+    add("guarded", "d", 30077, balancer=("192.0.2.12",), loadBalancerSourceRanges=[OUTSIDE["outside"] + "/32"])
+    add("empty", "", 30073, balancer=("192.0.2.13",))
+    add("local", "bd", 30074, balancer=("192.0.2.14", "198.18.0.14", "203.0.113.14"), externalTrafficPolicy="Local",
+        healthCheckNodePort=30069, externalIPs=["203.0.113.15"])
+    add("inner", "bd", 30075, internalTrafficPolicy="Local")
+    add("sticky", "bcd", 30076, sessionAffinity="ClientIP")
     add("proxied", "b", balancer=({"ip": OUTSIDE["stranger"], "ipMode": "Proxy"},),
         ports=[{"name": "own", "port": 9000, "targetPort": 8080}])
     add("zoned", "bcd", trafficDistribution="PreferSameZone")
@@ -29,7 +30,7 @@ def add_services(stage: Stage) -> None:
     for name, endpoints, port, spec in (
             ("abroad", "outside", 9000, {}), ("partly", "b c/unready d/leaving", 8080, {}),
             ("leaving", "b/unready d/leaving", 8080, {}), ("unready", "b/unready", 8080, {}),
-            ("draining", "b/leaving d", 8080, {"node_port": 30089, "externalTrafficPolicy": "Local"}),
+            ("draining", "b/leaving d", 8080, {"node_port": 30079, "externalTrafficPolicy": "Local"}),
             ("deaf", "d", 8099, {}), ("half-deaf", "d", 8099, {}), ("sliced", "d", 8081, {})):
         add(name, **spec)
         stage.set_endpoints(name, endpoints, port)
@@ -120,34 +121,34 @@ ROWS = [
     Row("internal policy Local", "a", "inner:80", "b:a"),
     Row("internal policy Local, for a node", "far", "inner:80", "d:far"),
     Row("internal policy Local without a local endpoint", "c", "inner:80", "silent"),
-    Row("internal policy Local does not bind the node port", "outside", "n2:30085", "b:n2 d:n2"),
+    Row("internal policy Local does not bind the node port", "outside", "n2:30075", "b:n2 d:n2"),
     Row("the same zone is preferred", "a", "zoned:80", "b:a c:a"),
     Row("the other zone has its own", "e", "zoned:80", "d:e"),
     Row("the same node is preferred", "a", "closest:80", "b:a"),
     Row("or else the same zone", "c", "closest:80", "b:c"),
 
     # Node ports
-    Row("node port", "outside", "n1:30080", "b:n1 c:n1 d:n1"),
-    Row("node port behind the router", "outside", "far:30080", "b:far c:far d:far"),
-    Row("node port over UDP", "outside", "n2:30080 udp", "b:n2 c:n2 d:n2"),
-    Row("a megabyte through a node port", "outside", "n1:30082 megabyte", "d:n1"),
-    Row("fragments through a node port", "outside", "n1:30082 fragments", "d:n1"),
-    Row("pod to its node's port", "a", "n1:30080", "b:n1 c:n1 d:n1"),
-    Row("pod to a far node's port", "a", "far:30080", "b:far c:far d:far"),
-    Row("node to its own port", "n1", "n1:30080", "b:n1 c:n1 d:n1"),
-    Row("node to a far node's port", "n2", "far:30081", "b2:far c2:far d2:far"),
-    Row("node port to a node's network", "outside", "far:30088", "n2:far"),
-    Row("node port without endpoints", "outside", "n1:30083", "refused"),
-    Row("node port with the other protocol", "outside", "n1:30081 udp", "refused"),
-    Row("no node port at loopback", "n1", "127.0.0.1:30082", "refused", {KUBE_IPTABLES: "d:n1"}),
-    Row("external policy Local keeps the client's address", "outside", "n1:30084", "b:outside"),
-    Row("also over UDP, behind the router", "outside", "far:30084 udp", "d:outside"),
-    Row("external policy Local without a local endpoint", "outside", "n2:30084", "silent"),
-    Row("external policy Local does not bind the node's pods", "c", "n2:30084", "b:c d:c"),
-    Row("nor the node", "n2", "n2:30084", "b:n2 d:n2"),
+    Row("node port", "outside", "n1:30070", "b:n1 c:n1 d:n1"),
+    Row("node port behind the router", "outside", "far:30070", "b:far c:far d:far"),
+    Row("node port over UDP", "outside", "n2:30070 udp", "b:n2 c:n2 d:n2"),
+    Row("a megabyte through a node port", "outside", "n1:30072 megabyte", "d:n1"),
+    Row("fragments through a node port", "outside", "n1:30072 fragments", "d:n1"),
+    Row("pod to its node's port", "a", "n1:30070", "b:n1 c:n1 d:n1"),
+    Row("pod to a far node's port", "a", "far:30070", "b:far c:far d:far"),
+    Row("node to its own port", "n1", "n1:30070", "b:n1 c:n1 d:n1"),
+    Row("node to a far node's port", "n2", "far:30071", "b2:far c2:far d2:far"),
+    Row("node port to a node's network", "outside", "far:30078", "n2:far"),
+    Row("node port without endpoints", "outside", "n1:30073", "refused"),
+    Row("node port with the other protocol", "outside", "n1:30071 udp", "refused"),
+    Row("no node port at loopback", "n1", "127.0.0.1:30072", "refused", {KUBE_IPTABLES: "d:n1"}),
+    Row("external policy Local keeps the client's address", "outside", "n1:30074", "b:outside"),
+    Row("also over UDP, behind the router", "outside", "far:30074 udp", "d:outside"),
+    Row("external policy Local without a local endpoint", "outside", "n2:30074", "silent"),
+    Row("external policy Local does not bind the node's pods", "c", "n2:30074", "b:c d:c"),
+    Row("nor the node", "n2", "n2:30074", "b:n2 d:n2"),
     Row("nor the cluster IP", "c", "local:80", "b:c d:c"),
-    Row("but another node's pods", "a", "far:30084", "d:n1"),
-    Row("a local endpoint that terminates goes before none", "outside", "n1:30089", "b:outside"),
+    Row("but another node's pods", "a", "far:30074", "d:n1"),
+    Row("a local endpoint that terminates goes before none", "outside", "n1:30079", "b:outside"),
     Row("but not before a ready one, for pods", "a", "draining:80", "d:a"),
 
     # External and load balancer addresses
@@ -166,7 +167,7 @@ ROWS = [
     Row("one outside them", "stranger", "192.0.2.12:80", "silent"),
     Row("a pod outside them", "a", "192.0.2.12:80", "silent"),
     Row("a node outside them", "n1", "192.0.2.12:80", "d:n1", {KUBE: "silent"}),
-    Row("source ranges do not guard the node port", "stranger", "n1:30087", "d:n1"),
+    Row("source ranges do not guard the node port", "stranger", "n1:30077", "d:n1"),
     Row("a load balancer that is a proxy gets its packets", "a", "stranger:9000", "stranger:n1"),
 
     # Host ports
