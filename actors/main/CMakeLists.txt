@@ -56,7 +56,7 @@ troupe_module(actors_main
           master/why_page.cpp process/slow_page.cpp process/link_trouble.cpp process/output.cpp
           master/trace_export.cpp process/trace_spans.cpp process/trace_collector.cpp
           commands/processes.cpp commands/cluster.cpp commands/inspect.cpp commands/up_down.cpp commands/readiness.cpp
-          node/node_kubelet.cpp node/node_runtime.cpp node/node_wishes.cpp node/hollow.cpp
+          node/node_kubelet.cpp node/node_runtime.cpp node/node_wishes.cpp node/hollow.cpp node/dead_pods.cpp
           commands/trace.cpp commands/trace_view.cpp commands/why.cpp commands/image.cpp commands/token.cpp
           commands/top.cpp commands/debug.cpp commands/replay.cpp commands/console.cpp commands/own_access.cpp
           commands/member.cpp commands/snapshot.cpp commands/recover.cpp commands/kube_apiserver.cpp commands/preflight.cpp

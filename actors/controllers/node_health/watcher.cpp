@@ -24,6 +24,8 @@ struct watcher_state {
   std::set<std::string> lost;                         // by this master
   std::set<std::string> suspects;                     // as last published
   std::map<std::string, std::set<std::string>> votes; // of the others, as last told
+  std::map<std::string, std::uint64_t> returning;     // of `lost`: the number of the open question
+  std::uint64_t questions = 0;
   term_id term{};
   instant told{};
   bool outdated = true; // the board
@@ -113,6 +115,25 @@ void look_soon(watcher_pointer self) {
     self->tell(watcher_actor{self}, look_round{});
 }
 
+/// After a reboot its dead pods are still ready in the API, and must not become endpoints again.
+void find_node(watcher_pointer self, const kernel::identity& node) {
+  auto& s = self->state;
+  s.nodes.insert(node.name);
+  if (!s.with.report_of || !s.lost.contains(node.name))
+    return (void)s.lost.erase(node.name);
+  const auto number = s.returning[node.name] = ++s.questions;
+  self->ask(s.with.report_of(node), await_report{}, 2 * reports_within)
+    .then([self, name = node.name, number](const result<pods_reported>&) {
+      auto& h = self->state;
+      if (const auto at = h.returning.find(name); at == h.returning.end() || at->second != number)
+        return;
+      h.returning.erase(name);
+      h.lost.erase(name);
+      h.outdated = true;
+      look_soon(self);
+    });
+}
+
 watcher_actor::behavior_type behave_watcher(watcher_pointer self, watcher_settings with) {
   self->state.doubts = suspicion{with.limits};
   self->state.with = std::move(with);
@@ -122,10 +143,8 @@ watcher_actor::behavior_type behave_watcher(watcher_pointer self, watcher_settin
     [self](const kernel::link_up& m) {
       auto& s = self->state;
       s.outdated = true; // a master may be a new one
-      if (m.peer.role == kernel::role::node) {
-        s.nodes.insert(m.peer.name);
-        s.lost.erase(m.peer.name);
-      }
+      if (m.peer.role == kernel::role::node)
+        find_node(self, m.peer);
       look_soon(self);
     },
     [self](const kernel::link_down& m) {
@@ -137,6 +156,7 @@ watcher_actor::behavior_type behave_watcher(watcher_pointer self, watcher_settin
       } else {
         s.nodes.insert(m.peer.name);
         s.lost.insert(m.peer.name);
+        s.returning.erase(m.peer.name);
       }
       look_soon(self);
     },
@@ -160,6 +180,10 @@ watcher_actor spawn_watcher(const kernel::place& at, watcher_settings with) {
     kernel::spawn<watcher_actor, watcher_state>(at, behave_watcher, std::move(with)));
 }
 
-void register_types(kernel::message_types& types) { types.add<lost_sight>("lease.lost_sight"); }
+void register_types(kernel::message_types& types) {
+  types.add<lost_sight>("lease.lost_sight");
+  types.add<await_report>("node.await_report");
+  types.add<pods_reported>("node.pods_reported");
+}
 
 } // namespace troupe::node_health

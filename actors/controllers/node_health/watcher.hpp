@@ -19,6 +19,8 @@ struct watcher_settings {
   control::suspects_ptr board;
   std::function<term_id()> term; // of the leader as far as known; tell look_round when it changes
   suspicion::settings limits{};
+  /// Null: a node is found as soon as it has a link.
+  std::function<report_actor(const kernel::identity& node)> report_of{};
 };
 
 watcher_actor spawn_watcher(const kernel::place& at, watcher_settings with);

@@ -115,6 +115,10 @@ kernel::child watcher_child(const kernel::stable<node_health::watcher_actor>& wa
                                   .masters = others,
                                   .board = suspects,
                                   .term = [note = with.leadership] { return note->get().term; }};
+  s.report_of = [&links](const kernel::identity& node) {
+    return links.import <node_health::report_actor>(kernel::link_name(node),
+                                                    node_health::report_portal);
+  };
   return {.name = "node-watcher",
           .spawn = [s](const kernel::place& at) { return node_health::spawn_watcher(at, s); },
           .slot = watcher.slot()};

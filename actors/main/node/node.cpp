@@ -17,6 +17,7 @@
 #include "actors/main/join/claimant.hpp"
 #include "actors/main/join/enter.hpp"
 #include "actors/main/master/renewal/keeper.hpp"
+#include "actors/main/node/dead_pods.hpp"
 #include "actors/main/node/hollow.hpp"
 #include "actors/main/node/node_cordon.hpp"
 #include "actors/main/node/node_kubelet.hpp"
@@ -101,6 +102,7 @@ private:
   result<kernel::child> network_child();
   kernel::child names_child();
   result<std::vector<kernel::child>> hollow_children();
+  std::string pods_cgroup() const;
   kernel::child chaos_child();
   kernel::child checkup_child();
   result<join::claimant> claimant();
@@ -127,6 +129,7 @@ private:
   kernel::stable<kubelet::gate_actor> gate_;
   kernel::stable<usage::meter_actor> meter_{host_.process()};
   kernel::stable<endpoint_sync::rules_actor> rules_{host_.process()}; // the network actor
+  std::optional<kernel::stable<node_health::report_actor>> dead_pods_; // if none ran at the start
   kernel::stable<chaos::agent_actor> chaos_{host_.process()};
   kernel::stable<trace_reader_actor> trace_;
   std::shared_ptr<kernel::blocking_pool> files_ =
@@ -373,12 +376,16 @@ result<std::vector<kernel::child>> node::hollow_children() {
   return hollow_nodes(host_.process(), with_, std::move(like), masters_->servers());
 }
 
+std::string node::pods_cgroup() const {
+  auto pods = wishes_.values.cgroup_root + "/kubepods";
+  return runtime_.is.systemd_cgroups ? kubelet::slice_of(pods) : pods;
+}
+
 kernel::child node::chaos_child() {
   chaos::host_facts facts{
     .role = kernel::role::node, .data_dir = with_.data_dir, .seams = host_.seams()};
   if (runtime_.driver) {
-    auto pods = wishes_.values.cgroup_root + "/kubepods";
-    facts.pods_cgroup = runtime_.is.systemd_cgroups ? kubelet::slice_of(pods) : pods;
+    facts.pods_cgroup = pods_cgroup();
     if (network_.pods)
       facts.pods_bridge = network::podnet_options_of(with_).bridge;
     if (runtime_.is.name == "containerd")
@@ -429,8 +436,10 @@ result<kernel::tree> node::tree() {
     std::move(certificates),
     trace_reader(host_, trace_),
     {.name = "informers", .spawn = kernel::subtree(informers())},
-    std::move(network),
-    {.name = "kubelet", .spawn = kernel::subtree(std::move(kubelet))}};
+    std::move(network)};
+  if (dead_pods_)
+    out.children.emplace_back(dead_pods_child(pods_)).slot = dead_pods_->slot();
+  out.children.push_back({.name = "kubelet", .spawn = kernel::subtree(std::move(kubelet))});
   if (claim.child.spawn)
     out.children.push_back(claim.child);
   if (network_.overlay)
@@ -457,6 +466,10 @@ result<int> node::run(address::follower* own) {
   host_.links().offer(usage::meter_portal(meter_.handle()));
   host_.links().offer(kernel::portal{endpoint_sync::rules_portal, rules_.handle()}
                         .accept<endpoint_sync::confirm_rules>({kernel::role::master}));
+  if (runtime_.driver && !pods_run_in(pods_cgroup()))
+    host_.links().offer(
+      kernel::portal{node_health::report_portal, dead_pods_.emplace(host_.process()).handle()}
+        .accept<node_health::await_report>({kernel::role::master}));
   checks_.push_back(host_.link_check());
   CHECK_RETURN(host_.links().start(std::nullopt));
   OR_RETURN(masters_, node_masters::start(with_, secrets_.ca_pem, host_.links()));
