@@ -12,8 +12,11 @@ void roll_call::unfile(const std::string& name, const node& n) {
 roll_call::call roll_call::linked(const std::string& name) {
   auto& n = nodes_[name];
   unfile(name, n);
-  n = {.link = ++links_};
-  awaited_.emplace(n.applied, name);
+  if (n.applied < n.asked) // a program that starts again and again gets no new patience
+    n = {.link = ++links_, .late = n.late, .asked = n.asked, .since = n.since};
+  else
+    n = {.link = ++links_};
+  (n.late ? late_ : awaited_).emplace(n.applied, name);
   return {name, n.link, {}};
 }
 

@@ -20,7 +20,7 @@ public:
     revision upto{};
   };
 
-  /// Forgets what was known of the node. The call finds out whether it has rules.
+  /// Forgets what the node had applied. The call finds out whether it has rules.
   [[nodiscard]] call linked(const std::string& name);
   /// It is called no more, but waited for until `forget` is given the answer.
   [[nodiscard]] call unlinked(const std::string& name);

@@ -25,6 +25,21 @@ TEST_CASE("roll call: of 5,000 nodes only those are called that are behind and h
   CHECK((second[0].node == "n3" && second[0].upto == revision{9}));
 }
 
+TEST_CASE("roll call: a node whose program keeps starting again becomes late") {
+  roll_call nodes{5s};
+  instant now{};
+  for (int life = 0; life < 10; ++life, now += 1s) {
+    nodes.answered(nodes.linked("n"), {}, now);
+    CHECK(nodes.calls(revision{4}, now).size() == 1);
+    CHECK(nodes.late(revision{4}) == (life < 5 ? "" : "n"));
+    (void)nodes.unlinked("n");
+  }
+  nodes.answered(nodes.linked("n"), revision{4}, now);
+  CHECK(nodes.confirmed() == revision{4});
+  nodes.answered(nodes.linked("n"), {}, now + 1min); // it had caught up
+  CHECK(nodes.awaited(revision{4}) == "n");
+}
+
 TEST_CASE("roll call: nothing is confirmed that a linked node lacks, unless that one is late") {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     CAPTURE(seed);
