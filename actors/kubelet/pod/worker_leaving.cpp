@@ -12,6 +12,7 @@ struct departure {
   std::string missing = "a master"; // who has not confirmed; empty: all have
   std::size_t turn = 0;             // of the master that is asked
   std::size_t failures = 0;         // in a row
+  duration heard{};                 // monotonic: the last answer, or the beginning
   bool released_master = false;     // was among them
   bool announced = false;
   bool over = false;
@@ -19,9 +20,11 @@ struct departure {
 
 namespace {
 
-constexpr duration between_rounds = 200ms; // when no master answers
-constexpr duration longest_drain = 1s;     // idle connections look like requests
-constexpr duration drain_look_every = 25ms;
+constexpr duration between_rounds = 200ms;   // when no master answers
+constexpr duration longest_drain = 1s;       // idle connections look like requests
+constexpr duration first_drain_pause = 25ms; // then doubled: a look costs the kernel milliseconds
+/// For a pod that its node ends. By then masters that have lost the node have taken its pods out.
+constexpr duration longest_without_master = 2s;
 
 /// Nothing: no rule leads to the pod.
 std::optional<endpoint_sync::await_rules> question_about(const state& s) {
@@ -44,13 +47,13 @@ void end_departure(pointer self) {
   if (!d.missing.empty())
     note(self, true, endpoint_sync::unconfirmed_reason,
          "The pod is stopped, but may still be in service rules: no confirmation from " + d.missing
-           + " within endpointSyncLimit or half of the grace period");
+           + " in time (endpointSyncLimit, and at most half of the grace period)");
   else if (d.announced)
     note(self, false, endpoint_sync::confirmed_reason, "The pod has left the nodes' service rules");
   std::exchange(d.then, nullptr)();
 }
 
-void drain(pointer self, duration until) {
+void drain(pointer self, duration until, duration rest = first_drain_pause) {
   const auto& s = self->state;
   const auto waves = kill_waves(s.spec, s.seen);
   const auto left = until - self->monotonic();
@@ -59,9 +62,10 @@ void drain(pointer self, duration until) {
   auto job = [look = s.with->leaving.has_clients, group = cgroup_of(s.spec, *s.with->node),
               id = waves.front().front()]() -> result<bool> { return look(group, id); };
   kernel::run(*self, *s.with->probes, std::move(job), left)
-    .then([self, until](const result<bool>& some) {
+    .then([self, until, rest](const result<bool>& some) {
       if (some && *some)
-        self->after(drain_look_every, resumed{[self, until] { drain(self, until); }});
+        self->after(std::clamp<duration>(until - self->monotonic(), 0s, rest),
+                    resumed{[self, until, rest] { drain(self, until, 2 * rest); }});
       else
         end_departure(self);
     });
@@ -82,14 +86,19 @@ void take_progress(pointer self, const result<endpoint_sync::rules_progress>& r,
   ++d.turn; // this one may be cut off from the store, or from a node
   d.failures = r ? 0 : d.failures + 1;
   d.released_master = !r && (d.released_master || r.error().reason == reason::not_found);
-  if (r)
+  if (r) {
     d.missing = r->missing;
+    d.heard = self->monotonic();
+  }
   const bool none_answers = d.failures >= masters;
   if (none_answers && d.released_master) {
     d.missing.clear();
     d.announced = false;
     return end_departure(self);
   }
+  if (none_answers && !self->state.spec.meta.deleted
+      && self->monotonic() - d.heard >= longest_without_master)
+    return end_departure(self);
   if ((r || none_answers) && !std::exchange(d.announced, true))
     note(self, false, endpoint_sync::waiting_reason,
          "The pod is stopped once it has left the nodes' service rules: waiting for " + d.missing);
@@ -119,8 +128,9 @@ void leave_rules(pointer self, duration grace, std::function<void()> then) {
   const auto limit = std::min(s.with->leaving.limit, grace / 2);
   if (!s.leaving && limit > 0s)
     if (auto question = question_about(s)) {
-      s.leaving = std::make_shared<departure>(
-        departure{.question = std::move(*question), .turn = s.with->leaving.turn->get()});
+      s.leaving = std::make_shared<departure>(departure{.question = std::move(*question),
+                                                        .turn = s.with->leaving.turn->get(),
+                                                        .heard = self->monotonic()});
       ask_master(self);
     }
   if (!s.leaving || s.leaving->over)

@@ -141,5 +141,13 @@ TEST_CASE("leaving: a pod that its node ends is not ready, and runs until that i
   CHECK(n.until([&] { return n.told("ServiceRulesConfirmed") && n.told("Killing"); }, 2s));
 }
 
+TEST_CASE("leaving: a node without masters waits only two seconds to end a pod") {
+  behind_service n{{master_is::down, master_is::down}, "web", R"(,"activeDeadlineSeconds":20)"};
+  REQUIRE(n.until([&] { return n.asked > 0; }));
+  n.world.advance(1500ms);
+  CHECK_FALSE(n.told("Killing"));
+  CHECK(n.until([&] { return n.told("ServiceRulesUnconfirmed") && n.told("Killing"); }, 1500ms));
+}
+
 } // namespace
 } // namespace troupe::kubelet::testing
