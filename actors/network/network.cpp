@@ -22,12 +22,16 @@ struct try_again {
   using local_only = void;
   lane_id which = lane_id::rules;
 };
+struct complete_rules { // try again what failed beside them
+  using local_only = void;
+};
 struct answer_due {
   using local_only = void;
   std::pair<revision, std::uint64_t> asker;
 };
-using network_interface = network_actor::extend<proto::tell<repeat>, proto::tell<check>,
-                                                proto::tell<try_again>, proto::tell<answer_due>>;
+using network_interface =
+  network_actor::extend<proto::tell<repeat>, proto::tell<check>, proto::tell<try_again>,
+                        proto::tell<answer_due>, proto::tell<complete_rules>>;
 
 /// The work of one driver: one piece at a time, a pause after each failure.
 struct lane {
@@ -71,6 +75,7 @@ struct network_state {
   lane pods;
   announcing note;
   confirming confirms;
+  bool completing = false; // `complete_rules` is on its way
   bool pods_ready = false;
   std::uint64_t healed = 0;
 };
@@ -186,6 +191,18 @@ kernel::reply<endpoint_sync::rules_applied> await_applied(pointer self, revision
   return c.askers[asker] = self->promise<endpoint_sync::rules_applied>();
 }
 
+/// The kernel has the rules, but a health check's port is taken, say. That holds up no change.
+void finish_in_part(pointer self, const failure& why) {
+  auto& s = self->state;
+  s.rules.failure = why.message;
+  s.rules.busy = false;
+  s.rules.pause = {};
+  show_problem(s);
+  if (!std::exchange(s.completing, true))
+    self->after(s.with.retry_most, complete_rules{});
+  work(self, lane_id::rules);
+}
+
 void work_on_rules(pointer self) {
   auto& s = self->state;
   if (!s.with.drivers.proxy || !s.known->rules_known())
@@ -208,6 +225,10 @@ void work_on_rules(pointer self) {
     s.with.within)
     .then([self, changes, upto = s.slices.told](result<bool> healed) {
       auto& h = self->state;
+      if (!healed && healed.error().reason == reason::conflict) {
+        confirm(h.confirms, upto);
+        return finish_in_part(self, healed.error());
+      }
       if (!healed) {
         h.known->put_back(*changes);
         return finish(self, lane_id::rules, std::move(healed).error());
@@ -327,6 +348,11 @@ network_interface::behavior_type behave(pointer self, network_dependencies with)
       announce(self);
     },
     [self](const check&) { check_kernel(self); },
+    [self](const complete_rules&) {
+      self->state.completing = false;
+      self->state.rules.due = true;
+      work(self, lane_id::rules);
+    },
     [self](const try_again& m) {
       lane_of(self, m.which).busy = false;
       work(self, m.which);

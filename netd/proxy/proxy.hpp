@@ -13,8 +13,8 @@ public:
   proxy& operator=(const proxy&) = delete;
   virtual ~proxy() = default;
 
-  /// Makes the kernel serve these routes too, in one transaction. On failure the kernel keeps what
-  /// it had, and the next call completes what this one could not.
+  /// Makes the kernel serve these routes too, in one transaction. The next call completes one that
+  /// failed. After `conflict` the kernel serves them, and other work failed; else it is unchanged.
   virtual result<void> apply(const route_changes& changes) = 0;
   /// Fails when somebody else removed what is ours; the next apply makes it anew.
   virtual result<void> verify() = 0;

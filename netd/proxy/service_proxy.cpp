@@ -57,7 +57,7 @@ result<void> service_proxy::apply(const route_changes& changes) {
   for (const auto& done :
        {std::move(removed), answer_health_checks(), forget_strays(), forget_ended()})
     if (!done)
-      return done;
+      return failure{.reason = reason::conflict, .message = done.error().message};
   return {};
 }
 

@@ -10,6 +10,7 @@ namespace {
 struct noting_proxy final : netd::proxy {
   std::vector<netd::route_changes> seen;
   int failures = 0;
+  bool port_taken = false;
   bool lost = false;
   bool closed = false;
   result<void> apply(const netd::route_changes& changes) override {
@@ -19,7 +20,7 @@ struct noting_proxy final : netd::proxy {
     }
     seen.push_back(changes);
     lost = false;
-    return {};
+    return port_taken ? result<void>{failure{reason::conflict, "a port is taken"}} : result<void>{};
   }
   result<void> verify() override {
     return lost ? result<void>{failure{.message = "the table is gone"}} : result<void>{};
@@ -150,6 +151,24 @@ TEST_CASE("network actor: it confirms a revision only when the kernel has it") {
   f.tell("endpointslices", {added(slice("web-1", "web", "10.244.1.2"))}); // no rule changes
   CHECK(confirmed(f.upto) == f.upto);
   CHECK(f.proxy->seen.size() == 2);
+}
+
+TEST_CASE("network actor: a failure beside the rules is shown and retried, and delays nothing") {
+  fixture f;
+  f.known();
+  f.proxy->port_taken = true;
+  for (const auto* address : {"10.244.1.2", "10.244.1.3", "10.244.1.4"}) {
+    const auto before = f.proxy->seen.size();
+    f.tell("endpointslices", {added(slice("web-1", "web", address))});
+    const auto said =
+      f.world.ask<endpoint_sync::rules_applied>(f.actor, endpoint_sync::confirm_rules{f.upto});
+    CHECK(said.value().upto == f.upto);
+    CHECK(f.proxy->seen.size() == before + 1);
+    CHECK(f.problem->get() == "Services cannot be set up: a port is taken");
+  }
+  f.proxy->port_taken = false;
+  f.world.advance(6s);
+  CHECK(f.problem->get().empty());
 }
 
 TEST_CASE("network actor: its Node says what the node accepts, and a refusal is shown") {
