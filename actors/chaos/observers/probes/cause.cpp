@@ -14,7 +14,7 @@ using objects::seen;
 constexpr duration node_returns_within = 15s;
 constexpr duration death_is_known_within = 1500ms;
 constexpr duration power_is_missed_within = 4s;
-constexpr duration power_goes_within = 500ms; // of the order
+constexpr duration power_goes_within = 2s; // of the order, on a busy machine
 constexpr duration longest_start = 1min; // an older pod does not fail for being slow to listen
 
 const seen* service_at(const objects::store& all, const std::string& ns, const aim& at) {

@@ -100,7 +100,7 @@ TEST_CASE("probes: only a request that had its connection at a power cut was in 
   const std::vector<blow> cut{{1, start, {.kind = fault_kind::power_off, .process = "n1"}}};
   const failure unanswered{reason::timeout, "no answer"};
   CHECK(probes::was_in_flight(start - 1s, unanswered, cut));
-  CHECK_FALSE(probes::was_in_flight(start + 1s, unanswered, cut));
+  CHECK_FALSE(probes::was_in_flight(start + 3s, unanswered, cut));
   CHECK_FALSE(probes::was_in_flight(start, {reason::unavailable, "refused"}, cut));
   CHECK_FALSE(probes::was_in_flight(start, unanswered, {{1, start, {.process = "n1"}}}));
   probes::tally counts{{.url = "U", .budget = 0}};
