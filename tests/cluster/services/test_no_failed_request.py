@@ -1,6 +1,7 @@
 """Rolling updates fail no request, and a power cut only those in flight (docs/rollouts.md)."""
 import asyncio
 import contextlib
+import json
 import os
 import subprocess
 import sys
@@ -11,7 +12,7 @@ from typing import Any
 
 import pytest
 
-from tests.harness import ROOT, Client, Cluster, until
+from tests.harness import ROOT, Client, Cluster, Failed, until
 from tests.harness.chaos_run import ChaosRun
 from tests.harness.packages import released_program
 from tests.harness.pod_network import NODE_PORT, Web
@@ -20,6 +21,7 @@ from tests.harness.site import Machine, Site
 pytestmark = [pytest.mark.root, pytest.mark.timeout(900)]
 EXAMPLES = f"{ROOT}/examples/chaos"
 ROLL = {"do": "roll-workload", "at": "1s", "every": "6s"}
+WAITING, UNCONFIRMED = "WaitingForServiceRules", "ServiceRulesUnconfirmed"
 containers, long, alone = pytest.mark.containers, pytest.mark.long, pytest.mark.alone
 two_nodes = pytest.mark.shape(masters=1, nodes=2)
 
@@ -36,7 +38,7 @@ def busy_cores() -> Iterator[None]:
 
 
 def under_requests(lasts: str, *faults: dict[str, str]) -> dict[str, Any]:
-    probe = {"url": "service/web", "every": "2ms", "deadline": "20s", "budget": "0%", "exceptInFlight": True}
+    probe = {"url": "service/web", "every": "2ms", "deadline": "10s", "budget": "0%", "exceptInFlight": True}
     return {"for": lasts, "workload": {"manifests": [f"{EXAMPLES}/abrupt.yaml"]}, "faults": faults,
             "expect": {"ready": "deployment/web", "probes": probe}}
 
@@ -65,11 +67,14 @@ def test_a_rolling_update_and_a_power_cut(cluster: Cluster) -> None:
 @two_nodes
 def test_a_slow_node_is_waited_for_and_named(cluster: Cluster, admin: Client, namespace: str) -> None:
     def situation(of: str) -> str:
-        return cluster.troupe("why", of, "-n", namespace)
+        try:
+            return cluster.troupe("why", of, "-n", namespace)
+        except Failed as why:  # it is gone
+            return str(why)
 
-    def reasons(name: str) -> set[str]:
+    def told(name: str) -> dict[str, str]:
         events = admin.get(f"/api/v1/namespaces/{namespace}/events").ok()["items"]
-        return {one["reason"] for one in events if one["involvedObject"]["name"] == name}
+        return {one["reason"]: one["message"] for one in events if one["involvedObject"]["name"] == name}
 
     def pause_node_2() -> None:
         admin.post("/troupe/chaos/strike", {"do": "pause-actor", "process": "node-2", "actor": "network",
@@ -81,12 +86,13 @@ def test_a_slow_node_is_waited_for_and_named(cluster: Cluster, admin: Client, na
     try:
         pause_node_2()
         admin.delete(f"/api/v1/namespaces/{namespace}/pods/{pod}").ok()
-        until(lambda: "WaitingForServiceRules" in reasons(pod), 60, "the pod waits")
-        said = situation(f"pod/{pod}") if "Killing" not in reasons(pod) else ""
-        assert "waiting for node-2" in said or "Killing" in reasons(pod), said  # a busy machine may miss the wait
-        until(lambda: {"ServiceRulesUnconfirmed", "Killing"} <= reasons(pod), 60, "it is stopped at the limit")
+        until(lambda: WAITING in told(pod), 60, "the pod waits")
+        said = situation(f"pod/{pod}")
+        assert "gets TERM only when" in said or UNCONFIRMED in told(pod), said  # a busy machine may miss the wait
+        until(lambda: {UNCONFIRMED, "Killing"} <= told(pod).keys(), 60, "it is stopped at the limit")
+        assert "no confirmation from node-2" in told(pod)[UNCONFIRMED]
         cluster.kubectl("-n", namespace, "rollout", "restart", "deploy/web")
-        until(lambda: "ServiceRulesUnconfirmed" in reasons("web"), 60, "the rollout goes on, and warns")
+        until(lambda: UNCONFIRMED in told("web"), 60, "the rollout goes on, and warns")
     finally:
         admin.post("/troupe/chaos/heal", None).ok()
 
@@ -128,8 +134,42 @@ def test_a_node_lags_while_leaders_are_killed(cluster: Cluster) -> None:
 @alone
 @containers
 @two_nodes
-def test_three_power_cuts(cluster: Cluster) -> None:
+@pytest.mark.parametrize("kind, size", [("StatefulSet", "replicas: 2"), ("DaemonSet", "")])
+def test_other_workloads_roll_while_a_node_lags(cluster: Cluster, tmp_path: Path, kind: str, size: str) -> None:
+    """They take a pod away before its successor is there, so one endpoint is left."""
+    manifest = tmp_path / "abrupt.yaml"
+    manifest.write_text(
+        Path(EXAMPLES, "abrupt.yaml").read_text().replace("Deployment", kind).replace("replicas: 3", size))
+    scenario = under_requests("12s", ROLL, lagging("20s"))
+    scenario["workload"]["manifests"] = [str(manifest)]
+    scenario["expect"]["ready"] = f"{kind.lower()}/web"
+    holds(cluster, scenario, faults=3, requests=5000)
+
+
+@long
+@alone
+@containers
+@pytest.mark.parametrize("mode", [
+    pytest.param(mode, marks=pytest.mark.shape(masters=1, nodes=2, sets=(f"proxyMode={mode}",)))
+    for mode in ("iptables", "userspace")])
+def test_other_proxy_modes(cluster: Cluster, mode: str) -> None:
+    holds(cluster, under_requests("12s", ROLL, {"do": "power-off", "at": "11s", "for": "1s"}), faults=3, requests=5000)
+
+
+@long
+@alone
+@containers
+@two_nodes
+def test_three_power_cuts(cluster: Cluster, admin: Client) -> None:
+    slices = "/apis/discovery.k8s.io/v1/endpointslices?labelSelector=kubernetes.io/service-name%3Dweb"
+    since = admin.get(slices).ok()["metadata"]["resourceVersion"]
     holds(cluster, f"{EXAMPLES}/power-cut.yaml", faults=3, requests=25_000)
+    was_ready = {}  # by address, when it was last listed
+    for line in admin.open("GET", f"{slices}&watch=1&resourceVersion={since}&timeoutSeconds=1"):
+        for one in json.loads(line)["object"].get("endpoints") or []:
+            was_ready[one["addresses"][0]] = one["conditions"]["ready"]
+    assert len(was_ready) >= 6
+    assert not any(was_ready.values()), "a dead pod was an endpoint again when its node came back"
 
 
 async def fate_of_request(address: str) -> tuple[str, float, float]:
@@ -183,4 +223,4 @@ def test_nothing_waits_for_a_released_version(site: Site, released: str) -> None
         master.kubectl("-n", "abrupt", "rollout", verb, "deploy/web")
     until(lambda: len(master.get("pods", "-n", "abrupt")["items"]) == 3, 60, "the old pods are gone")
     reasons = {one["reason"] for one in master.get("events", "-n", "abrupt")["items"]}
-    assert "Killing" in reasons and "ServiceRulesUnconfirmed" not in reasons
+    assert "Killing" in reasons and UNCONFIRMED not in reasons
