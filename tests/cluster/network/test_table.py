@@ -97,6 +97,7 @@ def test_an_upgrade_keeps_connections_and_routers_until_they_are_gone(site):
                 stage.restart(node, "--set", "checkupPeriod=500ms")
             add_services(stage)
             assert not failed_rows(stage)  # the router passes no VXLAN
+        with stage.connections(masqueraded=False):
             stage.mode = Mode()
             stage.router.carry(stage.mode, any_source=True)
             stage.settle()
