@@ -28,7 +28,9 @@ two_nodes = pytest.mark.shape(masters=1, nodes=2)
 
 @contextlib.contextmanager
 def busy_cores() -> Iterator[None]:
-    spinners = [subprocess.Popen([sys.executable, "-c", "while True: pass"]) for _ in os.sched_getaffinity(0)]
+    """The kernel may share the CPU by session: in ours, the spinners would use up the client's share."""
+    spin = f"import os\nwhile os.getppid() == {os.getpid()}: pass"
+    spinners = [subprocess.Popen([sys.executable, "-c", spin], start_new_session=True) for _ in os.sched_getaffinity(0)]
     try:
         yield
     finally:
