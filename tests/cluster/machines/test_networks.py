@@ -90,8 +90,11 @@ def test_a_node_behind_a_router_that_blocks_vxlan_is_not_ready_and_the_others_ar
 @pytest.mark.long
 @pytest.mark.parametrize("proxy", ["nftables", "iptables"])
 def test_a_far_node_in_the_service_range_is_reached(site, proxy):
-    web = Web(site.machine("n1"), site.machine("far", lan="10.100.0.0/24"),
-              words=(*QUICK, "--set", f"proxyMode={proxy}"))
+    words = (*QUICK, "--set", f"proxyMode={proxy}")
+    web = Web(site.machine("n1"), far := site.machine("far"), words=words)
+    assert far.stop("node") == 0
+    far.move("10.100.0.5", "10.100.0.0/24")  # from there it could not have joined
+    far.start("node", *words, "--set", "nodeIP=10.100.0.5")
     assert "the nodes in 10.100.0.0/24" in web.problem(web.master, "ServiceRangeCollision")
     web.wait_working()
     assert web.master.kubectl("exec", "web-far", "--", "hostname") == "web-far"
