@@ -65,6 +65,12 @@ std::string address_of(const kubeconfig::access& as) {
   return scheme == std::string::npos ? as.server : as.server.substr(scheme + 3);
 }
 
+/// Likewise as a word of a shell, to which an IPv6 address's brackets are a pattern.
+std::string address_word(const kubeconfig::access& as) {
+  const auto address = address_of(as);
+  return address.starts_with('[') ? '\'' + address + '\'' : address;
+}
+
 /// Prints a new token, or the whole command that joins with it.
 result<int> create_token(const common_options& common, const token_options& o) {
   OR_RETURN(auto expires, expiry(o.ttl));
@@ -102,7 +108,7 @@ result<int> create_token(const common_options& common, const token_options& o) {
     std::cout << "TROUPE_TOKEN=" << t.text() << "\nARGS=\"--join " << address_of(*as) << rest
               << "\"" << std::endl;
   else
-    std::cout << "troupe " << join::text_of(role) << " --join " << address_of(*as) << " --token "
+    std::cout << "troupe " << join::text_of(role) << " --join " << address_word(*as) << " --token "
               << t.text() << rest << std::endl;
   return 0;
 }
@@ -112,7 +118,7 @@ result<int> create_token(const common_options& common, const token_options& o) {
 result<std::string> join_line(const kubeconfig::access& cluster, const join::token& with,
                               join::role as) {
   OR_RETURN(auto ca, pki::certificate::from_pem(cluster.ca_pem));
-  return "troupe join " + address_of(cluster) + " --token " + with.text() + " --ca-hash "
+  return "troupe join " + address_word(cluster) + " --token " + with.text() + " --ca-hash "
          + ca.public_key().public_hash() + (as == join::role::master ? " --master" : "");
 }
 
