@@ -16,6 +16,8 @@
 #include "config/pki/ownership.hpp"
 #include "store/mvcc/backup.hpp"
 
+#include <nlohmann/json.hpp>
+
 #include <filesystem>
 #include <fstream>
 #include <iostream>
@@ -84,17 +86,27 @@ result<std::optional<pki::shared_secrets>> kept_secrets(const restore_options& o
   return std::optional{std::move(was)};
 }
 
-/// The ranges that founding chose for that cluster. Restoring says what is wrong with the file.
-std::map<std::string, std::string> ranges_of_snapshot(const std::string& file) {
-  std::string service;
-  std::string pods;
+/// What a snapshot shows of its cluster's ranges. Each may be empty.
+struct snapshot_ranges {
+  std::string service;     // the address of the Service `kubernetes`
+  std::string pods;        // a Node's subnet
+  nlohmann::json services; // the list of the ServiceCIDR
+};
+
+/// Restoring says what is wrong with the file.
+snapshot_ranges ranges_of_snapshot(const std::string& file) {
+  snapshot_ranges out;
   store::backup_reader reader{[&](const store::record_ptr& r) {
     auto take = [&](std::string& into, bool is_it, std::string_view field) {
       if (into.empty() && is_it && codec::validate_json(r->value))
         into = api::peek_text(r->value, {"spec", field});
     };
-    take(service, r->key == "/registry/core/services/default/kubernetes", "clusterIP");
-    take(pods, r->key.starts_with("/registry/core/nodes/"), "podCIDR");
+    take(out.service, r->key == "/registry/core/services/default/kubernetes", "clusterIP");
+    take(out.pods, r->key.starts_with("/registry/core/nodes/"), "podCIDR");
+    if (r->key == "/registry/networking.k8s.io/servicecidrs/kubernetes"
+        && codec::validate_json(r->value))
+      out.services = nlohmann::json::parse(
+        api::peek_raw(r->value, {"spec", "cidrs"}).value_or("[]"), nullptr, false);
     return result<void>{};
   }};
   std::ifstream in;
@@ -104,7 +116,16 @@ std::map<std::string, std::string> ranges_of_snapshot(const std::string& file) {
   while (in.read(piece.data(), std::ssize(piece)).gcount() > 0
          && reader.feed({piece.data(), static_cast<std::size_t>(in.gcount())})) {
   }
-  return join::ranges_holding(service, pods);
+  return out;
+}
+
+void warn_of_lost_family(const snapshot_ranges& had, const settings::networks& net) {
+  if (had.services.size() > 1 && net.second_service_cidr.empty())
+    std::cerr << "troupe: the snapshot is of a dual-stack cluster, whose Services have the ranges "
+              << had.services.dump(-1, ' ', true)
+              << ", and these settings have one IP family; before the first start, put both ranges "
+                 "into clusterCIDR and serviceClusterIPRange"
+              << std::endl;
 }
 
 result<int> restore_first_master(const common_options& common, const restore_options& o,
@@ -131,9 +152,12 @@ result<int> restore_first_master(const common_options& common, const restore_opt
                                             .jump = o.jump}));
     return {};
   };
-  OR_RETURN(auto with, join::found(enters, {.secrets = std::move(secrets),
-                                            .fill = fill,
-                                            .ranges = ranges_of_snapshot(o.file)}));
+  const auto had = ranges_of_snapshot(o.file);
+  OR_RETURN(auto with,
+            join::found(enters, {.secrets = std::move(secrets),
+                                 .fill = fill,
+                                 .ranges = join::ranges_holding(had.service, had.pods)}));
+  warn_of_lost_family(had, with.net);
   print_restored(done, start_line(with.data_dir));
   return 0;
 }
@@ -173,6 +197,7 @@ result<int> restore_for_up(const common_options& common, const restore_options& 
     for (const auto& dir : made)
       fs::remove_all(dir, ignored);
   CHECK_RETURN(fill ? result<void>{} : result<void>{fill.error()});
+  warn_of_lost_family(ranges_of_snapshot(o.file), l.masters.front().net);
   print_restored(*fill, "troupe --data-dir " + common.data_dir + " up --masters "
                           + std::to_string(l.masters.size()));
   return 0;
