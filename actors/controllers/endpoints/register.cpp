@@ -2,6 +2,8 @@
 #include "actors/controllers/registrations.hpp"
 #include "actors/controllers/shell/ledgers.hpp"
 #include "config/api/peek.hpp"
+#include "config/settings/families.hpp"
+#include "config/settings/master.hpp"
 
 #include <unordered_map>
 
@@ -35,7 +37,9 @@ std::optional<api::label_selector> service_selector(const cache& c, const resour
 /// `of::nodes` names a pod whose node has another zone, or has become or ceased to be suspect.
 template <class Ledger> class endpoint_books {
 public:
-  explicit endpoint_books(suspects_ptr suspects) : suspects_(std::move(suspects)) {}
+  explicit endpoint_books(const dependencies& with)
+      : suspects_(with.suspects)
+      , ipv6_(settings::has_family(with.settings->net, ip_family::v6)) {}
 
   void concerns(const cache& c, const resource& of, const api::object_ptr& now,
                 const api::object_ptr& before, keys& due) {
@@ -84,8 +88,8 @@ public:
 
   actions plan(const cache& c, const std::string& key, const moment& m) {
     auto place = parts_of(key);
-    auto service =
-      c.shared_view<views::service>(of::services, c.get(of::services, place.first, place.second));
+    auto service = as_served(
+      c.shared_view<views::service>(of::services, c.get(of::services, place.first, place.second)));
     auto selector = service ? endpoints::selector_of(*service) : std::nullopt;
     if (!selector) {
       all_.forget(key);
@@ -108,6 +112,16 @@ public:
   }
 
 private:
+  /// Released versions stored a headless Service with any ipFamilies, and served it over IPv4.
+  endpoints::members::service_ptr as_served(endpoints::members::service_ptr service) const {
+    const std::vector only_v4{ip_family::v4};
+    if (ipv6_ || !service || service->cluster_ip != "None" || service->families == only_v4)
+      return service;
+    auto out = std::make_shared<views::service>(*service);
+    out->families = only_v4;
+    return out;
+  }
+
   void note_pod(const cache& c, const resource& as, const api::metadata& pod, keys& due) {
     keys selecting;
     c.add_selecting(of::services, service_selector, pod, selecting);
@@ -166,6 +180,7 @@ private:
   }
 
   suspects_ptr suspects_;
+  bool ipv6_; // the cluster's pods have it
   std::optional<suspects_note> note_;
   std::unordered_map<std::string, std::string> zones_; // of the nodes that have one
   ledgers<Ledger> all_;
@@ -175,9 +190,9 @@ private:
 /// of each KiB beyond the first 8, and at most for `longest`.
 template <class Ledger>
 registration endpoint_controller(const std::string& name, const resource& writes,
-                                 suspects_ptr suspects, duration per_kib, duration longest) {
+                                 const dependencies& with, duration per_kib, duration longest) {
   using books = endpoint_books<Ledger>;
-  auto own = std::make_shared<books>(std::move(suspects));
+  auto own = std::make_shared<books>(with);
   registration out;
   out.name = name;
   out.component = name + "-controller";
@@ -195,13 +210,12 @@ registration endpoint_controller(const std::string& name, const resource& writes
 } // namespace
 
 registration endpoint_slice_controller(const dependencies& with) {
-  return endpoint_controller<endpoints::slice_ledgers>("endpointslice", of::endpoint_slices,
-                                                       with.suspects, 1ms, 250ms);
+  return endpoint_controller<endpoints::slice_ledgers>("endpointslice", of::endpoint_slices, with,
+                                                       1ms, 250ms);
 }
 
 registration endpoints_controller(const dependencies& with) {
-  return endpoint_controller<endpoints::legacy_ledger>("endpoints", of::endpoints, with.suspects,
-                                                       10ms, 2s);
+  return endpoint_controller<endpoints::legacy_ledger>("endpoints", of::endpoints, with, 10ms, 2s);
 }
 
 registration endpoint_slice_mirroring_controller(const dependencies&) {

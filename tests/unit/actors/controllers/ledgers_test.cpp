@@ -431,6 +431,19 @@ TEST_CASE("ledgers: each family of a Service has its slices, also while families
   }
 }
 
+TEST_CASE("ledgers: a headless Service that names IPv6 in an IPv4 cluster keeps its endpoints") {
+  bench b{endpoint_slice_controller, 7};
+  b.put(of::services, json::parse(R"({"metadata":{"name":"web"},"spec":{"selector":{"app":"web"},
+                                      "clusterIP":"None","ipFamilies":["IPv6"]}})"));
+  b.put(of::pods, b.pod("p", "", "n1"));
+  b.perform(b.plan(), 0);
+  REQUIRE(b.plan().empty());
+  const auto slices = all_endpoints(b).slices;
+  REQUIRE(slices.size() == 1);
+  CHECK(slices[0].address_type == "IPv4");
+  CHECK(slices[0].endpoints.size() == 1);
+}
+
 TEST_CASE("subnets: the first free one is the one that trying each finds") {
   for (const auto& [text, mask] : {std::pair{"10.0.0.0/18", 24}, std::pair{"fd00::/58", 64},
                                    std::pair{"255.255.255.0/24", 30}}) {
