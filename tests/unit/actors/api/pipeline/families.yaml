@@ -89,11 +89,26 @@
   new: {clusterIP: None}
   patch: {ipFamilies: [IPv6]}
   gives: SingleStack 6 -
+- rule: and loses it with a manifest that names none
+  cluster: 6 4
+  new: {clusterIP: None, ipFamilies: [IPv4]}
+  put: {}
+  gives: SingleStack 6 -
+- rule: but keeps its policy
+  cluster: 4 6
+  new: {clusterIP: None, ipFamilyPolicy: PreferDualStack, ipFamilies: [IPv6]}
+  put: {}
+  gives: PreferDualStack 46 -
 - {rule: an ExternalName has none, cluster: 4 6, new: {type: ExternalName, externalName: a.test}, gives: "  "}
 - rule: and may name none
   cluster: 4 6
   new: {type: ExternalName, externalName: a.test, ipFamilies: [IPv4]}
   says: 'spec.ipFamilies: Forbidden: may not be set for ExternalName services'
+- rule: nor a cluster IP
+  cluster: 4 6
+  new: {type: ExternalName, externalName: a.test}
+  patch: {clusterIP: 10.96.0.50}
+  says: 'spec.clusterIPs: Forbidden: may not be set for ExternalName services'
 - rule: nor a policy
   cluster: 4 6
   new: {type: ExternalName, externalName: a.test, ipFamilyPolicy: SingleStack}

@@ -1,4 +1,4 @@
-// IPv6 and dual stack in the API: families.yaml, and what takes more than one Service.
+// IPv6 and dual stack in the API: families.yaml, addresses.yaml, and what takes more than one Service.
 #include "actors/api/pipeline/keys.hpp"
 #include "config/base/ip_range.hpp"
 #include "tests/support/api_world.hpp"
@@ -54,7 +54,7 @@ std::string families_in_short(const json& spec) {
 }
 
 TEST_CASE("families: of a Service, by what it asks for and what the cluster has") {
-  support::for_each_rule("actors/api/pipeline/families.yaml", 48, [](const json& row) {
+  support::for_each_rule("actors/api/pipeline/families.yaml", 51, [](const json& row) {
     family_world w{row["cluster"].get<std::string>()};
     auto said = w.add("s", row["new"]);
     if (row.contains("patch") || row.contains("put")) {
@@ -149,6 +149,41 @@ TEST_CASE("families: a Node has a subnet of each, and may gain the second") {
   CHECK(set_subnets(json::array({"10.244.0.0/24", "fd00::/64"})) == 200);
   CHECK(set_subnets(json::array({"10.244.0.0/24", "fd01::/64"})) == 422);
   CHECK(set_subnets(json::array({"10.244.0.0/24"})) == 422);
+}
+
+TEST_CASE("families: the lists of addresses of Nodes and pods") {
+  support::for_each_rule("actors/api/pipeline/addresses.yaml", 20, [](const json& row) {
+    family_world w{"4 6"};
+    w.post("", "v1", "nodes", "", {{"metadata", {{"name", "x"}}}});
+    w.post("", "v1", "pods", "default", json::parse(R"({"metadata":{"name":"x"},
+           "spec":{"containers":[{"name":"c","image":"i"}]}})"));
+    const bool pod = row.contains("pod");
+    const auto* part = pod ? "status" : "spec";
+    support::answer said;
+    for (const auto& change : row[pod ? "pod" : "node"]) {
+      REQUIRE_MESSAGE(said.code < 300, said.text);
+      said = w.patch("", "v1", pod ? "pods" : "nodes", pod ? "default" : "", "x",
+                     api::patch_type::merge, {{part, change}}, pod ? "status" : "");
+    }
+    REQUIRE_MESSAGE(said.code == (row.contains("says") ? 422 : 200), said.text);
+    if (row.contains("says"))
+      CHECK_MESSAGE(said.message().find(row["says"].get<std::string>()) != std::string::npos,
+                    said.text);
+    else
+      for (const auto& [key, value] : row["gives"].items())
+        CHECK(said.body[part][key] == value);
+  });
+}
+
+TEST_CASE("families: an IPAddress is named by its address, in one spelling") {
+  family_world w{"4 6"};
+  for (const auto& [name, code] : std::map<std::string, int>{
+         {"10.0.0.5", 201}, {"fd00::5", 201}, {"FD00::5", 422}, {"fd00:0::5", 422}, {"a", 422}}) {
+    const json parent{{"resource", "services"}, {"namespace", "default"}, {"name", "s"}};
+    const auto said = w.post("networking.k8s.io", "v1", "ipaddresses", "",
+                             {{"metadata", {{"name", name}}}, {"spec", {{"parentRef", parent}}}});
+    CHECK_MESSAGE(said.code == code, said.text);
+  }
 }
 
 TEST_CASE("families: an EndpointSlice has addresses of its type") {
