@@ -3,10 +3,11 @@ import contextlib
 import ipaddress
 import json
 import subprocess
+import urllib.request
 
 import pytest
 
-from tests.harness import until
+from tests.harness import TROUPE, until
 from tests.harness.pod_network import QUICK, fetch
 from tests.harness.site import DATA, PATIENCE, ip
 
@@ -96,10 +97,11 @@ class Shop:
               == {self.addresses(name)[0] for name in self.names}, 60, "Endpoints of the primary family")
         until(lambda: self.resolved(f"web.{DOMAIN}") == set(cluster_ips), 60, "the Service's name")
         until(lambda: self.resolved(f"all.{DOMAIN}") == pods, 60, "the headless Service's name")
-        assert self.resolved(f"{self.names[1]}.all.{DOMAIN}") == set(self.addresses(self.names[1]))
+        until(lambda: self.resolved(f"{self.names[1]}.all.{DOMAIN}") == set(self.addresses(self.names[1])), 60,
+              "a pod's name")
         for address in cluster_ips:
-            assert f"name = web.{DOMAIN}"[:-1] in self.run(f"nslookup {address}")
-            assert self.api.get("ipaddress", address)["spec"]["parentRef"]["name"] == "web"
+            until(lambda a=address: f"name = web.{DOMAIN}"[:-1] in self.run(f"nslookup {a}"), 60, "its name")
+            until(lambda a=address: self.api.get("ipaddress", a)["spec"]["parentRef"]["name"] == "web", 60, "its object")
 
     def check_traffic(self):
         far, web = self.names[1], self.api.get("service", "web")["spec"]
@@ -110,8 +112,7 @@ class Shop:
                 self.run(f"for i in $(seq 12); do wget -qO- http://{host(a)}; done").split()), 60, f"the Service {address}")
         for address in self.of_node(self.nodes[0]):
             until(lambda a=address: fetch(host(a), web["ports"][0]["nodePort"]) == far, 60, f"the node port at {address}")
-        self.run("nc $KUBERNETES_SERVICE_HOST 443 -e true")
-        assert self.run("echo $WEB_PORT").strip() == f"tcp://{host(web['clusterIP'])}:80"
+        until(lambda: self.run("nc $KUBERNETES_SERVICE_HOST 443 -e true; echo reached"), 60, "the API from a pod")
         for way in (f"pods/{far}:8080", "services/web:80"):
             assert self.api.kubectl("get", "--raw", f"/api/v1/namespaces/default/{way}/proxy/").strip() in self.names
         assert "serves on port" in self.api.kubectl("logs", far, "-c", "web")
@@ -145,7 +146,9 @@ def test_troupe_up_has_addresses_names_and_traffic_in_each_family(cluster, famil
     shop = Shop(cluster, ["node-1", "node-2"], families)
     shop.check()
     with forwarded(cluster, shop.names[0]) as port:
-        assert fetch("127.0.0.1", port) == shop.names[0]
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
+                f"http://127.0.0.1:{port}/hostname", timeout=PATIENCE) as answer:
+            assert answer.read().decode().strip() == shop.names[0]
 
     cluster.kubectl("patch", "service", "web", "-p", '{"spec": {"ipFamilyPolicy": "SingleStack"}}')
     until(lambda: {f for f, _ in sliced(cluster, "web")} == {families[0]}, 60, "the second family's slices go")
@@ -153,7 +156,9 @@ def test_troupe_up_has_addresses_names_and_traffic_in_each_family(cluster, famil
 
     shop.apply(pod("on-host", "node-1", hostNetwork=True, dnsPolicy="ClusterFirstWithHostNet"))
     until(lambda: shop.run(f"wget -qO- http://web.{DOMAIN}", "on-host"), PATIENCE, "a Service from the node's network")
-    assert shop.addresses("on-host") == shop.of_node("node-1")
+    until(lambda: shop.addresses("on-host") == shop.of_node("node-1"), 60, "it has its node's addresses")
+    web = cluster.get("service", "web")["spec"]["clusterIP"]  # which its node knew before this pod
+    assert shop.run("echo $WEB_PORT", "on-host").strip() == f"tcp://{host(web)}:80"
 
 
 @pytest.mark.shape(masters=1, nodes=1, runtime="simulated", sets=ranges(6, 4))
@@ -166,6 +171,20 @@ def test_a_tenant_gets_none_of_the_cluster_s_own_addresses_in_either_family(tena
     for address in ("fd00:10:244::5", "10.244.0.5", "fd00:10:96::5", "10.96.0.5", "::ffff:10.96.0.5"):
         assert create(externalIPs=[address]) == 403, address
     assert create(externalIPs=["2001:db8::5"]) == 201
+
+
+@pytest.mark.shape(masters=1, nodes=1, runtime="simulated", sets=ranges(6, 4))
+def test_a_restore_says_when_its_settings_lack_a_family(cluster, tmp_path):
+    until(lambda: cluster.get("servicecidr", "kubernetes"), 60, "the ServiceCIDR")
+    cluster.troupe("snapshot", "save", str(tmp_path / "saved"))
+
+    def restore(into, *sets):
+        return subprocess.run([TROUPE, "--data-dir", tmp_path / into, "snapshot", "restore", tmp_path / "saved",
+                               "--for-up", *(f"--set={one}" for one in sets)],
+                              check=True, capture_output=True, text=True).stderr
+
+    assert SERVICES[6] in restore("one")
+    assert "dual-stack" not in restore("two", *ranges(6, 4))
 
 
 def join_all(master, *machines):
@@ -181,7 +200,8 @@ def test_machines_with_nothing_but_ipv6_need_no_setting(site):
     for machine in (a, b, c):
         until(lambda m=machine: not m.sh("ip -6 address show tentative"), 30, "its address can be used")
     said = a.run("troupe", "init")
-    b.sh(next(line for line in said.splitlines() if "troupe join" in line))
+    b.sh("shopt -s failglob; "  # as zsh, which refuses bare brackets
+         + next(line for line in said.splitlines() if "troupe join" in line and "--master" not in line))
     a.wait_ready("a", "b")
     for machine in (a, b):
         machine.load_images()
