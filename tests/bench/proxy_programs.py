@@ -3,6 +3,7 @@ import abc
 import contextlib
 import http.client
 import re
+import signal
 import time
 
 from tests.harness.site import DATA, Machine
@@ -29,8 +30,8 @@ class Program(abc.ABC):
         return self.machine.processes[self.label].poll() is None
 
     def stop(self) -> None:
-        """Its rules stay."""
-        self.machine.stop(self.label)
+        """Its rules stay: at SIGTERM a node without pods would remove them."""
+        self.machine.stop(self.label, signal.SIGKILL)
         self.api.delete(f"{NODES}/{self.machine.name}").ok()
         self.api.close()
 
