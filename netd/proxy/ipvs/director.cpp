@@ -14,7 +14,7 @@ constexpr std::size_t servers_per_check = 500;
 class director final : public applier {
 public:
   director(ip_family family, const std::string& scheduler, std::unique_ptr<kernel> in)
-      : marked_{family, own_mark, own_mask}, rules_(scheduler), kernel_(std::move(in)) {}
+      : marked_{family, own_mark, own_mask}, rules_(family, scheduler), kernel_(std::move(in)) {}
 
   result<void> open(const proxy_options& options) {
     OR_RETURN(table_, nft_table::open(options, &rules_));

@@ -65,6 +65,7 @@ std::string rules::script(const proxy_options& o) const {
 std::optional<detour::turn> rules::serve(const request& now) {
   const auto& in = door_of(now.to);
   const bool takes = now.sticky_seconds == 0 && now.service != stand_in::key
+                     && (family_ == ip_family::v4 || now.over != protocol::udp)
                      && !now.to.endpoints.contains({now.to.address, now.to.port});
   const auto mark =
     wanted.put(marks_of(in) + ' ' + now.key, now.over, takes ? now.to.endpoints : endpoint_set{});

@@ -6,10 +6,11 @@
 
 namespace troupe::netd::ipvs {
 
-/// Takes every way but those with affinity, those that lead to themselves, and the node's stand-in.
+/// Takes every way but those with affinity, those that lead to themselves, the node's stand-in,
+/// and UDP over IPv6. (docs/adr/0048)
 class rules final : public detour {
 public:
-  explicit rules(std::string scheduler) : wanted(std::move(scheduler)) {}
+  rules(ip_family family, std::string scheduler) : wanted(std::move(scheduler)), family_(family) {}
 
   std::string name() const override { return "ipvs"; }
   std::string script(const proxy_options& o) const override;
@@ -21,6 +22,9 @@ public:
   void inherit(const std::string& map, const std::map<std::string, std::string>& elements);
 
   servers wanted;
+
+private:
+  ip_family family_;
 };
 
 } // namespace troupe::netd::ipvs

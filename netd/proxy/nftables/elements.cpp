@@ -82,7 +82,7 @@ void nft_elements::hold_verdict(const std::string& key, const wish& w, int by) {
 }
 
 void nft_elements::hold_id(const std::string& key, entrance& e, const endpoint& to, int by) {
-  if (e.served->sticky_seconds == 0 || e.served->turn)
+  if (e.served->sticky_seconds == 0)
     return;
   auto number = by > 0 ? affinity_number(to) : e.number_of.extract(to).mapped();
   if (by > 0) {
@@ -105,15 +105,14 @@ void nft_elements::hold_slot(const std::string& key, entrance& e, std::size_t sl
     e.slot_of.emplace(to, slot);
   else
     e.slot_of.erase(to);
-  hold("hairpin", to.ip + " . " + to.ip, {}, by);
-  if (e.served->turn)
-    return;
   hold(slots_map(door_of(e.served->to).prefix, e.served->over, sticky),
        key + " . " + std::to_string(slot), sticky ? as_number(e.number_of.at(to)) : as_target(to),
        by);
 }
 
 void nft_elements::fill_slots(const std::string& key, entrance& e, const endpoint_set& with) {
+  if (e.served->turn)
+    return;
   auto change = with.since(e.served->to.endpoints);
   for (const auto& one : change.added)
     hold_id(key, e, one, 1);

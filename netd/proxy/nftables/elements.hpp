@@ -17,8 +17,8 @@ std::uint32_t affinity_number(const endpoint& e);
 /// A way's endpoints fill its slots from 0 without a hole: a new one takes the slot of one that
 /// goes, or else the last one does. So one endpoint's change is a few elements at any size.
 ///
-/// Several Services may want one element (a shared endpoint's hairpin): it stays as long as one
-/// does. They may want one way: see netd/proxy/holder.hpp.
+/// Several ways may want one element (their address's source ranges): it stays as long as one
+/// does. Several Services may want one way: see netd/proxy/holder.hpp.
 class nft_elements {
 public:
   using maps = std::map<std::string, std::map<std::string, std::string>>; // "" as a set's value
@@ -46,7 +46,7 @@ private:
     way to;
     std::uint32_t sticky_seconds = 0;
     protocol over = protocol::tcp;
-    std::optional<detour::turn> turn{}; // then only its endpoints' hairpins are elements
+    std::optional<detour::turn> turn{}; // then its endpoints have no slots
 
     pick_chain chain() const;
   };

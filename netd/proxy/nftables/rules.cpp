@@ -24,6 +24,16 @@ std::string no_pod_to(const proxy_options& o) {
   return "iifname != \"" + o.bridge + "\" " + dialect_of(o).destination;
 }
 
+/// nftables cannot compare two fields, so each pair of their bytes is looked up, the last first.
+std::string goes_to_its_sender(const proxy_options& o) {
+  const std::size_t bits = width_of(o.family);
+  const std::size_t source = o.family == ip_family::v4 ? 96 : 64; // the destination follows it
+  std::string out;
+  for (auto end = source + bits; end > source; end -= 8)
+    out += "@nh," + number(end - 8) + ",8 . @nh," + number(end - 8 + bits) + ",8 @same_byte ";
+  return out;
+}
+
 void add_sets(frame_text& to, const proxy_options& o) {
   const auto& ip = dialect_of(o).address_type;
   const std::string port = "inet_proto . inet_service";
@@ -39,7 +49,11 @@ void add_sets(frame_text& to, const proxy_options& o) {
   to.declare("set refused_services", address);
   to.declare("set guarded", address);
   to.declare("set allowed", address + " . " + ip + "; flags interval");
-  to.declare("set hairpin", ip + " . " + ip);
+  std::vector<std::string> pairs;
+  for (std::size_t byte = 0; byte <= UINT8_MAX; ++byte)
+    pairs.push_back(number(byte) + " . " + number(byte));
+  to.text += "  set same_byte { typeof @nh,0,8 . @nh,0,8; flags constant; elements = { "
+             + joined(pairs) + " }; }\n";
   auto exempt = o.no_masquerade;
   exempt.insert(exempt.begin(), o.cluster_cidr);
   to.declare("set exempt",
@@ -62,8 +76,7 @@ void add_translation(frame_text& to, const proxy_options& o) {
   to.chain("output", {"type nat hook output priority -101;", "jump dispatch"});
   to.chain(
     "translated",
-    {d.source + " . " + d.destination + " @hairpin masquerade",
-     "meta mark & 0x4000 != 0 masquerade",
+    {goes_to_its_sender(o) + "masquerade", "meta mark & 0x4000 != 0 masquerade",
      o.bridge_passes_by ? from_pods + " oifname \"" + o.bridge + "\" masquerade" : "",
      "ct original " + d.destination + ' ' + o.service_cidr + ' ' + from_others + " masquerade"});
   to.chain("postrouting",
@@ -101,9 +114,11 @@ std::string suffix_of(protocol over) {
   return over == protocol::tcp ? std::string{} : std::string{"_"}.append(text(over));
 }
 
+constexpr std::size_t least_capacity = 16;
+
 /// How far a capacity is from the next smaller one.
 std::size_t step_at(std::size_t count) {
-  return std::max<std::size_t>(std::bit_floor(count - 1) / 4, 1);
+  return count <= least_capacity ? least_capacity : std::bit_floor(count - 1) / 4;
 }
 
 } // namespace
@@ -150,11 +165,15 @@ std::size_t capacity_for(std::size_t count) {
 
 std::vector<std::size_t> draws_for(std::size_t capacity) {
   constexpr std::size_t tries = 6;
-  const auto least = capacity - step_at(capacity) + 1;
-  std::vector<std::size_t> out(least == capacity ? 0 : tries, capacity);
-  out.push_back(least);
-  if (least > 1) // for a packet that came to this chain just before a commit emptied slots
-    out.push_back(1);
+  std::vector<std::size_t> out;
+  if (capacity == least_capacity) {
+    for (auto below = capacity; below > 1; --below)
+      out.push_back(below);
+  } else {
+    out.assign(tries, capacity);
+    out.push_back(capacity - step_at(capacity) + 1);
+  }
+  out.push_back(1); // also for a packet that came to this chain just before a commit emptied slots
   return out;
 }
 

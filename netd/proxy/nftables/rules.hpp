@@ -74,10 +74,12 @@ bool is_verdict_map(const std::string& name);
 /// The map from a way and a slot to an endpoint; with `sticky` to what clients remember of it.
 std::string slots_map(const std::string& door, protocol over, bool sticky);
 
-/// For `count` endpoints, at least 1. Up to 8 it is the count; above, over 4/5 of it are filled.
+/// For `count` endpoints, at least 1. Up to 16 it is 16; above, over 4/5 of it are filled.
+/// A way seldom gets another: for each new verdict the kernel checks those of all ways.
 std::size_t capacity_for(std::size_t count);
-/// A chain draws below each of these in turn until it finds an endpoint. The first that is smaller
-/// than the capacity cannot miss. It leaves endpoints out, but gets under 1 in 10,000 connections.
+/// A chain draws below each of these in turn until it finds an endpoint. For 16 they count down,
+/// which is exactly even at any count. Above, the first that is smaller than the capacity cannot
+/// miss. It leaves endpoints out, but gets under 1 in 10,000 connections.
 std::vector<std::size_t> draws_for(std::size_t capacity);
 
 /// A chain that picks an endpoint, made with its maps when a route needs it.
@@ -88,7 +90,7 @@ struct pick_chain {
   protocol over = protocol::tcp;
   std::size_t capacity = 0;
   auto operator<=>(const pick_chain&) const = default;
-  std::string name() const; // "s2", "mn3t600_udp"
+  std::string name() const; // "s16", "mn20t600_udp"
 };
 std::string chain_script(const proxy_options& o, const pick_chain& c);
 

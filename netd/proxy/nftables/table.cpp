@@ -96,7 +96,8 @@ result<void> nft_table::compare() {
     return wrong("chains or rules");
   OR_RETURN(const auto text, run("list table " + table_of(options_) + "\n"));
   auto there = read_listing(text);
-  there.erase("exempt"); // it is of the frame
+  there.erase("exempt");    // it is of the frame
+  there.erase("same_byte"); // the kernel lets nobody change it
   if (there != wanted_.shown())
     return wrong("elements");
   return {};

@@ -60,11 +60,24 @@ public:
   }
 
 private:
+  /// OFFSET,8 in bits of the IP header.
+  expression read_address_byte() {
+    const std::size_t size = ip_ == "ip" ? 4 : 16;
+    const std::size_t bit = in_.number() - (ip_ == "ip" ? 96 : 64);
+    in_.require(bit % 8 == 0 && bit / 8 < 2 * size && in_.take(", 8"), "a byte of an address");
+    return [size, at = bit / 8](const sight& s) {
+      const auto address = ip_range::parse_address(at < size ? s.sent.source : s.now.to.ip);
+      return std::to_string(address.value().base.at(at % size));
+    };
+  }
+
   expression read_field() {
     if (in_.take(ip_ + " saddr"))
       return [](const sight& s) { return s.sent.source; };
     if (in_.take(ip_ + " daddr"))
       return [](const sight& s) { return s.now.to.ip; };
+    if (in_.take("@nh ,"))
+      return read_address_byte();
     if (in_.take("meta l4proto") || in_.take(ip_ == "ip" ? "ip protocol" : "ip6 nexthdr"))
       return [](const sight& s) { return s.sent.protocol_name(); };
     if (in_.take("th dport"))
@@ -298,7 +311,9 @@ private:
     auto& made = t.sets[in_.next()];
     in_.need("{");
     while (skip_ends(), !in_.take("}")) {
-      if (in_.take("type") || in_.take("typeof")) {
+      if (in_.take("typeof @nh , 0 , 8 . @nh , 0 , 8 ; flags constant")) {
+        made.fields = 2;
+      } else if (in_.take("type") || in_.take("typeof")) {
         const auto key = read_text();
         made.fields = 1 + static_cast<std::size_t>(std::ranges::count(key, '.'));
         made.is_map = in_.take(":") && !read_text().empty();

@@ -75,7 +75,7 @@ class ipvs_subject final : made_first<ipvs::rules>, public detour_subject {
 public:
   using kernels = std::map<const kernel*, ipvs::fake_tables>;
   ipvs_subject(const proxy_options& o, const std::string& scheduler, kernels& all)
-      : made_first{ipvs::rules{scheduler}}
+      : made_first{ipvs::rules{o.family, scheduler}}
       , detour_subject(o, rules)
       , scheduler_(scheduler)
       , all_(all) {}

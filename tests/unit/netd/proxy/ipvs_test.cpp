@@ -85,10 +85,9 @@ TEST_CASE("ipvs: marked packets come to its hook, and never to a program of the 
     OR_RETURN(auto director, open_faked(tables));
     director->put("default/web", {web({{"10.244.1.2", 8080}})});
     CHECK_RETURN(director->commit());
-    CHECK_RETURN(
-      shell("nft \"add table $ip t; add chain $ip t c { type filter hook input priority"
-            " 99; }; add rule $ip t c meta mark "
-            + std::to_string(tables.all.begin()->first) + " counter\""));
+    CHECK_RETURN(shell("nft \"add table $ip t; add chain $ip t c { type filter hook input priority"
+                       " 99; }; add rule $ip t c meta mark "
+                       + std::to_string(tables.all.begin()->first) + " counter\""));
     for (const auto* from : {&site.pod, &site.world})
       CHECK_RETURN(
         inside(*from, [] { return expect_answer("10.96.0.20", 80, "refused", "no server"); }));
@@ -115,44 +114,73 @@ void with_ipvs(const std::vector<std::string>& schedulers,
   run_apart(all);
 }
 
-TEST_CASE("ipvs: each scheduler spreads as it should, and avoids an endpoint that drains") {
-  with_ipvs({"rr", "lc", "dh", "sh", "sed", "nq"}, [](const tested_mode& mode) -> result<void> {
-    OR_RETURN(auto table, open_mode(mode));
-    const auto& by = mode.choice.ipvs_scheduler;
-    const test_socket first, second;
-    CHECK_RETURN(
-      expect(first.serve("10.244.1.2", 8080) && second.serve("10.244.1.2", 8081), "bind"));
-    CHECK_RETURN(table->apply(only({web({{"10.244.1.2", 8080}, {"10.244.1.2", 8081}})})));
-    std::list<test_socket> clients;
-    std::array<int, 2> counts{};
-    std::list<std::unique_ptr<test_socket>> served;
-    const auto call = [&]() -> result<void> {
-      CHECK_RETURN(expect(clients.emplace_back().call("10.96.0.20", 80) == 0, "connect"));
-      std::array waits{pollfd{first.get(), POLLIN, 0}, pollfd{second.get(), POLLIN, 0}};
+/// The two endpoints of `web`, and all connections so far.
+struct two_endpoints {
+  using counts = std::array<int, 2>;
+  std::array<test_socket, 2> listeners;
+  std::list<test_socket> clients;
+  std::list<std::unique_ptr<test_socket>> served;
+
+  /// Once from each address. Returns how many came to each endpoint.
+  result<counts> call(const std::vector<std::string>& addresses) {
+    counts out{};
+    for (const auto& from : addresses) {
+      const auto& client = clients.emplace_back();
+      CHECK_RETURN(expect(client.take(from, 0) && client.call("10.96.0.20", 80) == 0, "connect"));
+      std::array waits{pollfd{listeners[0].get(), POLLIN, 0},
+                       pollfd{listeners[1].get(), POLLIN, 0}};
       CHECK_RETURN(expect(poll(waits.data(), 2, 30'000) == 1, "one endpoint is called"));
-      const bool is_first = waits[0].revents != 0;
-      ++counts.at(is_first ? 0 : 1);
-      served.emplace_back(new test_socket{(is_first ? first : second).accepted()});
-      return {};
-    };
-    for (int i = 0; i < 4; ++i)
-      CHECK_RETURN(call());
-    CHECK_RETURN(expect(by.ends_with('h') ? counts[0] % 4 == 0 : counts[0] == 2,
-                        "the first has " + std::to_string(counts[0]) + " of 4"));
-    const std::size_t stays = counts[0] != 0 ? 1 : 0;
-    CHECK_RETURN(
-      table->apply(only({web({{"10.244.1.2", static_cast<std::uint16_t>(8080 + stays)}})})));
-    CHECK_RETURN(table->verify());
-    CHECK_RETURN(table->apply({}));
-    counts = {};
-    for (int i = 0; i < 4; ++i)
-      CHECK_RETURN(call());
-    CHECK_RETURN(expect(counts.at(stays) == 4, "new connections go to the one that stays"));
-    for (const auto& one : clients)
-      one.say("x");
-    return expect(std::ranges::all_of(served, [](const auto& one) { return one->hear() == "x"; }),
-                  "all connections go on");
-  });
+      const std::size_t which = waits[0].revents != 0 ? 0 : 1;
+      ++out.at(which);
+      served.emplace_back(new test_socket{listeners.at(which).accepted()});
+    }
+    return out;
+  }
+};
+
+result<void> check_scheduler(const tested_mode& mode) {
+  const auto& by = mode.choice.ipvs_scheduler;
+  const std::vector<std::string> one_client(4, "10.244.1.2");
+  const std::vector<std::string> four_clients{"10.244.1.3", "10.244.1.4", "10.244.1.5",
+                                              "10.244.1.6"};
+  for (const auto& one : four_clients)
+    CHECK_RETURN(host::add_address("br0", ip(one + "/8")));
+  for (const auto& one : four_clients)
+    CHECK_RETURN(until_local(one));
+  const std::array<endpoint, 2> at{{{"10.244.1.2", 8080}, {"10.244.1.2", 8081}}};
+  two_endpoints to;
+  CHECK_RETURN(
+    expect(to.listeners[0].serve("10.244.1.2", 8080) && to.listeners[1].serve("10.244.1.2", 8081),
+           "bind"));
+  const auto first_has = [](bool right, int count, const std::string& when) {
+    return expect(right, when + ", the first endpoint gets " + std::to_string(count) + " of 4");
+  };
+  OR_RETURN(auto table, open_mode(mode));
+  CHECK_RETURN(table->apply(only({web({at[0]})})));
+  CHECK_RETURN(to.call(one_client));
+  CHECK_RETURN(table->apply(only({web({at[0], at[1]})})));
+
+  OR_RETURN(const auto busy, to.call(one_client));
+  CHECK_RETURN(first_has(by.ends_with('h') ? busy[0] % 4 == 0 : busy[0] == (by == "rr" ? 2 : 0),
+                         busy[0], "when it has four already"));
+  OR_RETURN(const auto many, to.call(four_clients));
+  CHECK_RETURN(first_has(by == "sh" ? many[0] % 4 != 0 : many[0] == (by == "dh" ? busy[0] : 2),
+                         many[0], "from four clients"));
+
+  const std::size_t stays = busy[0] != 0 ? 1 : 0;
+  CHECK_RETURN(table->apply(only({web({at.at(stays)})})));
+  CHECK_RETURN(table->verify());
+  CHECK_RETURN(table->apply({}));
+  OR_RETURN(const auto last, to.call(one_client));
+  CHECK_RETURN(first_has(last.at(stays) == 4, last[0], "when one drains"));
+  for (const auto& one : to.clients)
+    one.say("x");
+  return expect(std::ranges::all_of(to.served, [](const auto& one) { return one->hear() == "x"; }),
+                "all connections go on");
+}
+
+TEST_CASE("ipvs: each scheduler spreads as it should, and avoids an endpoint that drains") {
+  with_ipvs({"rr", "lc", "dh", "sh", "sed", "nq"}, check_scheduler);
 }
 
 TEST_CASE("ipvs: somebody else's virtual servers stay, and so do the settings while they do") {

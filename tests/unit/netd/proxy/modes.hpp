@@ -18,7 +18,7 @@ struct tested_mode {
 inline tested_mode nftables_mode() {
   return {"nftables",
           {},
-          {"nft flush chain $ip troupe dispatch", "nft add rule $ip troupe s1 drop",
+          {"nft flush chain $ip troupe dispatch", "nft add rule $ip troupe s16 drop",
            "nft delete element $ip troupe services { $web . tcp . 80 }",
            "nft add element $ip troupe refused { tcp . 99 }", "nft flush set $ip troupe exempt",
            "nft add chain $ip troupe x", "nft add table $ip troupe '{ flags dormant; }'",

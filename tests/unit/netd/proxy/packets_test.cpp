@@ -115,8 +115,8 @@ TEST_CASE("packets: a change writes little, and a packet passes few rules, at an
     return *measured;
   };
   const auto nft = costs_of(maker_of<nftables_subject>(), ip_family::v6, 1000, 250);
-  CHECK(nft.written <= 8);
-  CHECK(nft.visited <= 30);
+  CHECK(nft.written <= 4);
+  CHECK(nft.visited <= 40);
   const auto few = costs_of(maker_of<iptables_subject>(), ip_family::v6, 300, 8);
   CHECK(few.written <= 45);
   const auto many = costs_of(maker_of<iptables_subject>(), ip_family::v4, 3000, 1024);
@@ -130,13 +130,14 @@ TEST_CASE("packets: the model finds planted faults") {
   };
   for (const auto& fault :
        std::vector<planted_fault>{{"mod 3 map", "mod 2 map"},
-                                  {"@hairpin masquerade", "@hairpin accept"},
+                                  {"@same_byte masquerade", "@same_byte accept"},
+                                  {"@nh,184,8 . @nh,312,8 @same_byte", ""},
                                   {"!= @allowed drop", "!= @allowed accept"},
                                   {" fib saddr type != local jump outside", " jump outside"},
                                   {"timeout 100s", "timeout 200s"},
                                   {"!= @sknown delete", "!= @sknown update"},
                                   {"meta mark or 0x4000", "meta mark or 0x2000"},
-                                  {"nd-neighbor-solicit", "nd-redirect"}}) {
+                                  {"related, untracked }", "related }"}}) {
     const auto complaint = complaint_of<nftables_subject>(ip_family::v6, 2, fault);
     CHECK_MESSAGE(is_found(complaint), fault.right, ": ", complaint);
   }

@@ -91,7 +91,8 @@ TEST_CASE("proxy: a pod that uses one UDP port for two Services has each answer 
         client.call(round % 2 == 0 ? "10.96.0.20" : "10.96.0.10", 80); // it hears nobody else
         client.say(question);
         (round % 2 == 0 ? *in_pod : on_node).echo();
-        CHECK_RETURN(expect(client.hear() == question.substr(0, 1024), "the answer"));
+        CHECK_RETURN(expect(client.hear() == question.substr(0, 1024),
+                            "the answer of round " + std::to_string(round)));
       }
       return {};
     });
@@ -132,6 +133,9 @@ result<void> pass_firewalls(const tested_mode& mode) {
   CHECK_RETURN(shell("nft add table inet wall; for at in input forward; do nft add chain inet wall "
                      "$at \"{ type filter hook $at priority 0; policy drop; }\"; done; "
                      "iptables-nft -P INPUT DROP; iptables-nft -P FORWARD DROP"));
+  if (mode.name == "userspace") // its connections to endpoints are the node's own
+    CHECK_RETURN(shell("nft add rule inet wall input ct direction reply accept; "
+                       "iptables-nft -A INPUT -m conntrack --ctdir REPLY -j ACCEPT"));
   OR_RETURN(auto table, open_mode(mode));
   CHECK_RETURN(table->apply(routed_ways()));
   CHECK_RETURN(

@@ -17,11 +17,11 @@ nft_elements::maps elements_of(const service_route& route) {
 
 TEST_CASE("nftables rules: a service is one verdict and one element per endpoint") {
   auto r = elements_of(web({{"10.244.1.2", 8080}, {"10.244.2.3", 8080}}, 30080));
-  CHECK(r["services"] == std::map<std::string, std::string>{{"10.96.0.20 . tcp . 80", "goto s2"}});
+  CHECK(r["services"] == std::map<std::string, std::string>{{"10.96.0.20 . tcp . 80", "goto s16"}});
   CHECK(r["sslots"]["10.96.0.20 . tcp . 80 . 1"] == "10.244.2.3 . 8080");
-  CHECK(r["nodeports"]["tcp . 30080"] == "goto mn2");
+  CHECK(r["nodeports"]["tcp . 30080"] == "goto mn16");
   CHECK(r["nslots"]["tcp . 30080 . 0"] == "10.244.1.2 . 8080");
-  CHECK(r["hairpin"].contains("10.244.1.2 . 10.244.1.2"));
+  CHECK(r.size() == 4);
 }
 
 TEST_CASE("nftables rules: without endpoints a node port is refused, a cluster IP has no verdict") {
@@ -113,18 +113,30 @@ TEST_CASE("nftables elements: equal states need no script, a change names only w
   CHECK(script.find("10.244.1.2") == std::string::npos);
 }
 
-TEST_CASE("nftables elements: what two services want stays until the last one goes") {
+TEST_CASE("nftables elements: up to 16 endpoints, a change touches no verdict") {
+  nft_elements all;
+  auto route = web({{"10.244.1.2", 1}});
+  for (std::uint16_t count = 1; count <= 17; ++count) {
+    route.ways[0].endpoints.insert({"10.244.1.2", count});
+    all.put("default/web", {route});
+    CHECK((all.change_script(options).find("goto") != std::string::npos) == (count % 16 == 1));
+    all.applied();
+  }
+}
+
+TEST_CASE("nftables elements: what two ways want stays until the last one goes") {
   nft_elements all;
   auto other = web({{"10.244.1.2", 8080}});
-  other.ways[0].address = "10.96.0.21";
-  all.put("default/web", {web({{"10.244.1.2", 8080}})});
+  other.ways[0].allowed = {"192.0.2.0/24"};
+  all.put("default/web", {other});
+  other.ways[0].for_outside = true;
   all.put("default/other", {other});
   all.applied();
   all.put("default/web", {});
-  CHECK(all.change_script(options).find("hairpin") == std::string::npos);
+  CHECK(all.change_script(options).find("guarded") == std::string::npos);
   all.applied();
   all.put("default/other", {});
-  CHECK(all.change_script(options).find("delete element ip troupe hairpin") != std::string::npos);
+  CHECK(all.change_script(options).find("delete element ip troupe guarded") != std::string::npos);
   all.applied();
   CHECK(all.shown().empty());
 }
@@ -163,7 +175,7 @@ TEST_CASE("nftables elements: after a loss everything differs, and nothing is de
   all.lost();
   auto script = all.change_script(options);
   CHECK(script.find("add element ip troupe services") != std::string::npos);
-  CHECK(script.find("add chain ip troupe s1") != std::string::npos);
+  CHECK(script.find("add chain ip troupe s16") != std::string::npos);
   CHECK(script.find("delete") == std::string::npos);
 }
 

@@ -114,9 +114,11 @@ public:
 
   /// Binds it, and has a TCP socket listen.
   bool serve(const std::string& ipv4, std::uint16_t port, int backlog = 64) const {
+    return take(ipv4, port) && (listen(fd_, backlog) == 0 || errno == EOPNOTSUPP);
+  }
+  bool take(const std::string& ipv4, std::uint16_t port) const {
     const auto at = address(ipv4, port);
-    return bind(fd_, at->ai_addr, at->ai_addrlen) == 0
-           && (listen(fd_, backlog) == 0 || errno == EOPNOTSUPP);
+    return bind(fd_, at->ai_addr, at->ai_addrlen) == 0;
   }
   /// 0, or errno.
   int call(const std::string& ipv4, std::uint16_t port) const {

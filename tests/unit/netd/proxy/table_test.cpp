@@ -62,7 +62,7 @@ TEST_CASE("nftables table: a change that needs a new chain does not hide an earl
     OR_RETURN(auto table, open_mode(nftables_mode()));
     CHECK_RETURN(table->apply(only({web({{"10.244.1.2", 8080}})})));
     CHECK_RETURN(shell("nft flush chain ip troupe dispatch"));
-    CHECK_RETURN(table->apply(only({web({{"10.244.1.2", 8080}, {"10.244.1.3", 8080}})})));
+    CHECK_RETURN(table->apply(only({web({{"10.244.1.2", 8080}}, 30080)})));
     return expect(!table->verify(), "it is noticed");
   });
 }
@@ -165,7 +165,7 @@ TEST_CASE("proxy: from its slice to the kernel, one endpoint's change looks at f
   for (const auto& mode : tested_modes) {
     // Already 1,500 take several runs of iptables-restore. tests/bench/proxies has 10,000.
     const int many = mode.choice.kind == proxy_kind::iptables ? 1500 : 5000;
-    for (const auto& size : {std::pair{0, 10'000}, {many, 3}})
+    for (const auto& size : {std::pair{0, 10'000}, {many, 21}})
       all.push_back({[&mode, size] { return change_one_endpoint(mode, size.first, size.second); },
                      ip_family::v4,
                      {mode}});
