@@ -52,6 +52,8 @@ public:
     // For endpoints that are machines. Few Services have such, so no table is judged by them.
     add({.of = "node ports", .translated = true, .marked = true});
     add({.at = hook::input, .of = "node ports", .translated = true, .marked = true});
+    for (const auto at : {hook::input, hook::output}) // only a first packet has the mark
+      add({.at = at, .of = "answers of Services", .answers = true, .translated = true});
     if (s_.ipvs) // it takes packets in, sends them out again, and has the answers forwarded
       for (const auto at : {hook::input, hook::output, hook::forward})
         add({.at = at, .of = "Services by IPVS", .of_ipvs = true});
