@@ -51,13 +51,18 @@ std::vector<char*> pointers_to(std::vector<std::string>& all) {
   return out;
 }
 
-bool ends_well(pid_t child) {
+enum class command_end : std::uint8_t { well, badly, too_late };
+
+command_end wait_for_end(pid_t child) {
   pollfd ended{static_cast<int>(syscall(SYS_pidfd_open, child, 0)), POLLIN, 0};
-  if (ended.fd >= 0 && TEMP_FAILURE_RETRY(poll(&ended, 1, command_milliseconds)) == 0)
+  const bool late = ended.fd >= 0 && TEMP_FAILURE_RETRY(poll(&ended, 1, command_milliseconds)) == 0;
+  if (late)
     kill(child, SIGKILL);
   close(ended.fd);
   int status = -1;
-  return TEMP_FAILURE_RETRY(waitpid(child, &status, 0)) == child && status == 0;
+  if (TEMP_FAILURE_RETRY(waitpid(child, &status, 0)) == child && status == 0)
+    return command_end::well;
+  return late ? command_end::too_late : command_end::badly;
 }
 
 } // namespace
@@ -98,8 +103,12 @@ result<std::string> output_of(std::vector<std::string> words, const std::string&
   posix_spawn_file_actions_destroy(&files);
   if (error != 0)
     return system_failure("run " + name, error);
-  if (ends_well(child))
+  const auto ended = wait_for_end(child);
+  if (ended == command_end::well)
     return content_of(out.path());
+  if (ended == command_end::too_late)
+    return failure{.message = name + " did not end within "
+                              + std::to_string(command_milliseconds / 1000) + " s"};
   auto why = content_of(errors.path());
   why = why.empty() ? content_of(out.path()) : why.substr(0, why.find('\n'));
   return failure{.message = name + " failed: " + printable_line(why.substr(0, 300))};

@@ -4,6 +4,7 @@ import subprocess
 from dataclasses import dataclass
 
 import pytest
+from cluster import SLOWNESS
 
 from tests.harness.site import Machine
 
@@ -40,8 +41,8 @@ class Mode:
     def words(self, node: Machine) -> list[str]:
         """For `troupe node`."""
         router = node.lan.replace("0/24", "1")
-        return [word for one in (*self.settings(), f"bgpPeers={router}={ROUTER_ASN}", "checkupPeriod=500ms")
-                for word in ("--set", one)]
+        more = f"bgpPeers={router}={ROUTER_ASN}", f"checkupPeriod={500 * SLOWNESS:.0f}ms"
+        return [word for one in (*self.settings(), *more) for word in ("--set", one)]
 
     def device(self, far: bool) -> str:
         """By which a node sends to the pods of another."""

@@ -57,7 +57,8 @@ inline constexpr int mode_refused = 77; // an exit code
 
 /// One that needs an optional mode and fails with `invalid` is skipped.
 inline void run_apart(const std::vector<run_in_namespace>& all) {
-  constexpr std::size_t side_by_side = 8; // most of their time they wait for the kernel
+  // Most of their time they wait for the kernel, but not on an emulated processor.
+  const std::size_t side_by_side = std::getenv("TROUPE_SLOWNESS") == nullptr ? 8 : 2;
   if (geteuid() != 0) {
     MESSAGE("skipped: needs root to make network namespaces");
     return;
