@@ -40,8 +40,9 @@ class Node(Program):
     name, label = "Troupe", "node"
 
     def start(self) -> None:
+        """Like kube-proxy, it sets up no pod network."""
         self.began = time.time_ns()
-        self.machine.join("node", self.master, "--set", f"proxyMode={self.mode}")
+        self.machine.join("node", self.master, "--set", f"proxyMode={self.mode}", "--set", "podNetwork=none")
 
     def work(self) -> tuple[int, float]:
         found = self.api.get(f"/troupe/trace?everywhere=true&actor=network&since={self.began}").ok()["events"]
