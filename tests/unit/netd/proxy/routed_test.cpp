@@ -133,6 +133,9 @@ result<void> pass_firewalls(const tested_mode& mode) {
   CHECK_RETURN(shell("nft add table inet wall; for at in input forward; do nft add chain inet wall "
                      "$at \"{ type filter hook $at priority 0; policy drop; }\"; done; "
                      "iptables-nft -P INPUT DROP; iptables-nft -P FORWARD DROP"));
+  if (mode.name == "userspace") // it is a program of the node, and needs loopback as they all do
+    CHECK_RETURN(
+      shell("nft add rule inet wall input iif lo accept; iptables-nft -A INPUT -i lo -j ACCEPT"));
   OR_RETURN(auto table, open_mode(mode));
   CHECK_RETURN(table->apply(routed_ways()));
   CHECK_RETURN(
