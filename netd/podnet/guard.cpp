@@ -13,6 +13,18 @@ result<std::string> list_guard() {
   return host::output_of({"nft", std::string{"list table "} + guard_table});
 }
 
+/// While another program prepares a transaction, the kernel's lists can skip or repeat entries. So
+/// a listing counts when it is the expected one, or comes twice in a row.
+template <class Expected> result<guard_listing> steady_guard(Expected is_expected) {
+  std::string last;
+  for (int tries = 5;; --tries) {
+    OR_RETURN(auto listed, list_guard());
+    if (auto out = read_guard(listed); is_expected(out) || listed == last || tries == 1)
+      return out;
+    last = std::move(listed);
+  }
+}
+
 result<void> run_guard_script(const std::string& script) {
   if (auto done = host::output_of({"nft", "-f", "-"}, script); !done)
     return failure{.message = "write the overlay's guard with nft: " + done.error().message};
@@ -42,8 +54,8 @@ result<void> overlay_guard::write_whole() {
   for (const auto& [peer, nodes] : peers_)
     all.insert(peer);
   CHECK_RETURN(run_guard_script(guard_script(frame_) + peers_script("add", all)));
-  OR_RETURN(const auto listed, list_guard());
-  written_ = read_guard(listed).rules;
+  OR_RETURN(auto listed, steady_guard([](const guard_listing&) { return false; }));
+  written_ = std::move(listed.rules);
   return {};
 }
 
@@ -66,9 +78,11 @@ result<bool> overlay_guard::repair() {
   const auto generation = rules_.now();
   if (written_ && generation && checked_at_ == *generation)
     return false;
-  const auto there = read_guard(list_guard().value_or(""));
+  const auto is_intact = [&](const guard_listing& there) {
+    return written_ == there.rules && std::ranges::equal(there.peers, std::views::keys(peers_));
+  };
   const bool known = written_.has_value();
-  if (written_ == there.rules && std::ranges::equal(there.peers, std::views::keys(peers_))) {
+  if (const auto there = steady_guard(is_intact); there && is_intact(*there)) {
     checked_at_ = generation ? std::optional{*generation} : std::nullopt;
     return false;
   }

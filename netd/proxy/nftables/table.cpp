@@ -43,14 +43,15 @@ result<void> nft_table::change(const std::string& script) {
   return {};
 }
 
-/// Another program's transaction can make the kernel's lists skip or repeat an entry. If that goes
-/// on, the worst is a repair that was not needed.
+/// Another program's transaction can make the kernel's lists skip or repeat an entry, also before
+/// it is committed. So a frame counts when it is the known one, or comes twice in a row.
 result<std::string> nft_table::read_frame() {
+  auto last = frame_;
   for (int tries = 5;; --tries) {
-    const auto before = rules_.now().value_or(0);
     auto frame = frames_.read(options_);
-    if (tries == 1 || rules_.now().value_or(0) == before)
+    if (tries == 1 || (frame && *frame == last))
       return frame;
+    last = frame.value_or("");
   }
 }
 
