@@ -56,7 +56,7 @@ class Stage:
         self.addresses = {name: node.address for name, node in self.nodes.items()} | OUTSIDE
         self.places: dict[str, Place] = {}
         self._numbers = itertools.count()
-        self.master.found()
+        self.master.found("--set", "linkDeadAfter=30s")  # on a busy machine, a slow node keeps its endpoints
         self._admin = Client(_Access(self.master), address=(self.master.address, 6443))
         self._idle: list[Client] = []
         self.tls = self._admin.tls
@@ -121,7 +121,7 @@ class Stage:
     def named(self, said: str) -> str:
         """A greeting with the client's name for its address. A node's is also the address of its pods' gateway."""
         server, colon, address = said.partition(":")
-        names = {at: name for name, at in self.addresses.items()}
+        names = {at: name for name, at in self.addresses.copy().items()}  # other threads add Services
         names |= {subnet.replace("0/24", "1"): node.name for node, subnet in self.subnets.items()}
         return server + colon + names.get(address, address)
 

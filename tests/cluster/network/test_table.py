@@ -43,11 +43,16 @@ def go_through(stage: Stage, modes: Iterable[Mode]) -> None:
     assert not failed, "\n".join(failed)
 
 
-def reset(stage: Stage) -> None:
+def assert_no_repairs(stage: Stage) -> None:
+    """Nobody has damaged anything, however many programs have changed rules."""
+    assert not [line for node in stage.nodes.values() for line in node.log("node").splitlines() if "Repaired" in line]
+
+
+def reset(stage: Stage, apart_from: tuple[str, ...] = ()) -> None:
     stage.close()
     for node, before in stage.untouched.items():
         node.run("troupe", "reset", "--yes")
-        assert_as_before(node, before)
+        assert_as_before(node, before, apart_from)
 
 
 def test_every_network_and_every_proxy_once(site):
@@ -63,6 +68,7 @@ def test_every_network_with_every_proxy(site, backwards):
              [Mode(network, proxy) for n, network in enumerate(NETWORKS) for proxy in PROXIES[::-1 if n % 2 else 1]])
     with staged(site) as stage:
         go_through(stage, modes)
+        assert_no_repairs(stage)
         reset(stage)
 
 
@@ -81,6 +87,7 @@ def test_kube_proxy_gives_the_same_answers(site, its_mode):
     with staged(site) as stage:
         stage.start_kube_proxy(program, its_mode)
         go_through(stage, [Mode(network, f"kube-proxy {its_mode}") for network in ("vxlan", "routes")])
+        assert_no_repairs(stage)
 
 
 @pytest.mark.long
@@ -103,4 +110,4 @@ def test_an_upgrade_keeps_connections_and_routers_until_they_are_gone(site):
             stage.settle()
             assert not failed_rows(stage)  # with pods whose MTU is too large for it
         assert [pod["status"]["containerStatuses"] for pod in stage.master.get("pods")["items"]] == pods
-        reset(stage)
+        reset(stage, apart_from=("setting ",))  # released versions did not note the kernel's earlier ones
