@@ -86,7 +86,9 @@ def test_kube_proxy_gives_the_same_answers(site, its_mode):
     program = f"{kubernetes_programs()}/kube-proxy"
     with staged(site) as stage:
         stage.start_kube_proxy(program, its_mode)
-        go_through(stage, [Mode(network, f"kube-proxy {its_mode}") for network in ("vxlan", "routes")])
+        modes = [Mode(network, f"kube-proxy {its_mode}") for network in ("vxlan", "routes")]
+        stage.roll_to(modes[0])  # before both proxies want a health check's port
+        go_through(stage, modes)
         assert_no_repairs(stage)
 
 
