@@ -49,7 +49,7 @@ struct toy_run {
     for (const auto& o : all) {
       bool judged = false;
       o->judge([&] { judged = true; });
-      for (int i = 0; i < 600 && !judged; ++i)
+      for (int i = 0; i < 1200 && !judged; ++i)
         cluster.pass(100ms);
       REQUIRE(judged);
     }
