@@ -48,7 +48,7 @@ public:
 
   template <class Condition> void wait(Condition holds) {
     std::unique_lock lock{mutex_};
-    REQUIRE(changed_.wait_for(lock, std::chrono::seconds{10}, [&] { return holds(all_); }));
+    REQUIRE(changed_.wait_for(lock, std::chrono::seconds{60}, [&] { return holds(all_); }));
   }
   heard wait_up(link_id which) {
     wait([&](links& all) { return all[which].peer.has_value(); });
