@@ -32,6 +32,7 @@ std::set<std::string> readers() {
         next.push_back(by);
   }
   std::erase_if(out, [](const auto& path) { return path.starts_with("config/settings/"); });
+  out.insert("config/settings/families.hpp"); // the program reads some fields only through it
   return out;
 }
 
