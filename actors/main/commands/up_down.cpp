@@ -10,6 +10,7 @@
 #include "actors/main/up/files.hpp"
 #include "actors/main/up/layout.hpp"
 #include "actors/main/up/supervise.hpp"
+#include "config/base/ip_range.hpp"
 #include "config/settings/settings.hpp"
 
 #include <nlohmann/json.hpp>
@@ -109,6 +110,31 @@ result<void> check_stores(const up::layout& l) {
                             + " has none, and would found another cluster; bring DIR/NAME/store "
                               "back (as many masters as at first), or restore a snapshot into "
                               "another directory (troupe snapshot restore --for-up)"};
+}
+
+/// Each `troupe up` needs its settings anew, and the store holds addresses of the primary family.
+result<void> check_families(const up::layout& l) {
+  const auto& first = l.masters.front();
+  const auto before = settings::load<settings::master>({.file = l.config_file(first.name)});
+  if (!before || !fs::exists(first.data_dir + "/store"))
+    return {};
+  const auto& had = before->net;
+  auto both = [](const std::string& a, const std::string& b) {
+    return b.empty() ? a : a + ',' + b;
+  };
+  const auto sets =
+    "--set clusterCIDR=" + both(had.pod_cidr, had.second_pod_cidr)
+    + " --set serviceClusterIPRange=" + both(had.service_cidr, had.second_service_cidr);
+  if (family_of(had.service_cidr) != family_of(first.net.service_cidr))
+    return failure{.reason = reason::conflict,
+                   .message = "start the cluster in " + l.dir
+                              + ": its primary IP family cannot change; give " + sets
+                              + ", or another --data-dir"};
+  if (!had.second_pod_cidr.empty() && first.net.second_pod_cidr.empty())
+    std::cerr << "troupe: this cluster had two IP families, and goes on with one; to keep both, "
+                 "start it with "
+              << sets << std::endl;
+  return {};
 }
 
 /// What lies in DIR/images goes onto every node, as `troupe image` does it.
@@ -221,6 +247,7 @@ result<int> run_up(const common_options& common, const up_options& o) {
   }
   CHECK_RETURN(up::check_directory(l, now()));
   CHECK_RETURN(check_stores(l));
+  CHECK_RETURN(check_families(l));
   fs::remove(l.state_file()); // of a cluster that has ended: its pids mean nothing
   if (o.detach)
     return detach(common, l, wanted.ready_within);

@@ -187,6 +187,21 @@ def test_a_restore_says_when_its_settings_lack_a_family(cluster, tmp_path):
     assert "dual-stack" not in restore("two", *ranges(6, 4))
 
 
+@pytest.mark.destructive
+@pytest.mark.shape(masters=1, nodes=0, runtime="simulated", sets=ranges(6, 4))
+def test_a_later_up_keeps_the_primary_family_and_says_when_the_second_goes(cluster):
+    def again(*sets):
+        cluster.down()
+        return subprocess.run([TROUPE, "--data-dir", cluster.dir, "up", "--detach", "--masters", "1", "--nodes", "0",
+                               *(f"--set={one}" for one in sets)], capture_output=True, text=True)
+
+    as_before = " ".join(f"--set {one}" for one in ranges(6, 4))
+    refused, narrowed = again(), again(*ranges(6))
+    assert refused.returncode != 0 and as_before in refused.stderr
+    assert narrowed.returncode == 0 and as_before in narrowed.stderr
+    until(lambda: cluster.get("servicecidr", "kubernetes")["spec"]["cidrs"] == [SERVICES[6]], 60, "one range is left")
+
+
 def join_all(master, *machines):
     for machine in machines:
         machine.join("node", master, *QUICK)
