@@ -85,6 +85,10 @@ costs ledger::measure(kernel::simulation& world, duration span) {
   };
   world.run_until(after_each_step, span);
   measuring_ = false;
+  // Chance also decides which of these two parses a slice, so their bytes count as one.
+  for (const std::size_t bytes : {2U, 3U})
+    spent_["master/leader/endpointslice"].at(bytes) +=
+      std::exchange(spent_["master/endpoint-sync"].at(bytes), 0);
   return spent_;
 }
 

@@ -13,12 +13,13 @@ namespace {
 
 constexpr std::string_view usage_text = R"(usage: simulation_growth [OPTION...]
   --axis NAME  only pods, nodes or services
-  --size N     the small clusters have N pods, N/30 nodes, N/5 Services; at least 90, default 100
+  --size N     the small clusters have 3N pods, N/30 nodes, N/5 Services; at least 90, default 100
   --all        prints all rows, not only those that offend
   --plant      plants a scan of all Services; exit code 0 when the test fails because of it
 )";
 constexpr std::size_t usual_size = 100; // fills one EndpointSlice, whose cost is then at its limit
 constexpr std::size_t least_size = 90;
+constexpr std::size_t added_pods = 12; // by the story, with a rollout's surge: then slices are full
 
 struct wishes {
   std::vector<std::string> axes{"pods", "nodes", "services"};
@@ -54,7 +55,8 @@ std::optional<wishes> wishes_of(const std::vector<std::string>& words) {
 result<sample> sample_of(const wishes& w, const std::string& axis, std::size_t times) {
   shape of{.plant = w.plant};
   if (axis == "pods") {
-    of.pods = w.size * times;
+    // Replacing a pod touches up to three slices, so the small cluster needs as many.
+    of.pods = w.size * std::max<std::size_t>(times, 3) - added_pods;
     of.nodes = 5;
     of.legacy_endpoints = false;
   } else if (axis == "nodes") {

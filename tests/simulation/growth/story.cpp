@@ -182,8 +182,11 @@ private:
         c_.world.advance(10s);
     }
     CHECK_RETURN(until_available(of_.pods));
+    // For the first pod that leaves, a master indexes the Services' selectors and that one's slices.
+    OR_RETURN(const auto first, removals("web", 1));
+    CHECK_RETURN(call(first.front()));
     c_.world.advance(calm_down);
-    return {};
+    return until_available(of_.pods);
   }
 
   void measure(std::string name, bool per_node, const std::vector<api::request>& changes) {
@@ -200,8 +203,7 @@ private:
       {std::move(name), changes.size(), per_node, book_.measure(c_.world, phase_length)});
   }
 
-  /// Each deleted pod is replaced.
-  result<void> delete_pods(std::string phase_name, const std::string& app, std::size_t how_many) {
+  result<std::vector<api::request>> removals(const std::string& app, std::size_t how_many) {
     auto list = request_of(api::verb::list, "pods");
     list.options.label_selector = "app=" + app;
     list.options.limit = how_many;
@@ -212,6 +214,12 @@ private:
       all.push_back(
         request_of(api::verb::remove, "pods", pod.at("metadata").at("name").get<std::string>()));
     invariant(all.size() == how_many, "the story has pods to delete");
+    return all;
+  }
+
+  /// Each deleted pod is replaced.
+  result<void> delete_pods(std::string phase_name, const std::string& app, std::size_t how_many) {
+    OR_RETURN(const auto all, removals(app, how_many));
     measure(std::move(phase_name), false, all);
     return until_available(of_.pods + changes_in_phase);
   }
