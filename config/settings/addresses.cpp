@@ -78,8 +78,12 @@ bool is_host_and_port(const std::string& text) {
 }
 
 std::string first_service_address(const networks& net) {
-  const auto services = parse_cidr(net.service_cidr);
-  return services ? services->address(1) : std::string{};
+  if (!parse_cidr(net.service_cidr))
+    return {};
+  // Host bits count, since stored Services and certificates have that address.
+  auto first = *ip_range::parse_address(net.service_cidr.substr(0, net.service_cidr.find('/')));
+  first.base.at(static_cast<std::size_t>(width_of(first.family) / 8 - 1)) |= 1;
+  return first.text();
 }
 
 void leave_open(master& what) { what.net.dns_address.clear(); }

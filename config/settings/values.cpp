@@ -93,7 +93,7 @@ const names<proxy_mode>& names_of(proxy_mode) {
   return all;
 }
 const names<pod_network>& names_of(pod_network) {
-  // Of two names for one, the first is written: released programs must be able to read it.
+  // Of two names for one, the first is written: released nodes know host-gw, not routes.
   static const names<pod_network> all = {
     {"vxlan", pod_network::vxlan},    {"host-gw", pod_network::host_gw},
     {"routes", pod_network::host_gw}, {"bgp", pod_network::bgp},

@@ -245,6 +245,8 @@ TEST_CASE("settings: what a cluster hands to who joins is read back, and the mac
 TEST_CASE("settings: the first address of the services is the API's") {
   networks net;
   CHECK(first_service_address(net) == "10.96.0.1");
+  net.service_cidr = "10.100.0.0/12";
+  CHECK(first_service_address(net) == "10.100.0.1");
   net.service_cidr = "fd00:1::/112";
   CHECK(first_service_address(net) == "fd00:1::1");
   net.service_cidr = "x";
