@@ -377,7 +377,10 @@ result<std::vector<kernel::child>> node::hollow_children() {
 }
 
 std::string node::pods_cgroup() const {
-  auto pods = wishes_.values.cgroup_root + "/kubepods";
+  std::string pods;
+  for (const char c : wishes_.values.cgroup_root + "/kubepods")
+    if (c != '/' || !pods.ends_with('/')) // as the kernel spells it
+      pods += c;
   return runtime_.is.systemd_cgroups ? kubelet::slice_of(pods) : pods;
 }
 
