@@ -78,7 +78,11 @@ void keep_families(json& spec, const json& was) {
   };
   for (const char* key : {"clusterIP", "clusterIPs", policy_key})
     keep(key);
-  if (text_of(spec, "clusterIP") != "None") // no address binds a headless one to its families
+  // No address binds a headless one to its families. But released versions stored some that
+  // require two and have one, and their manifests must still be accepted.
+  if (text_of(spec, "clusterIP") != "None"
+      || (text_of(spec, policy_key) == "RequireDualStack" && member(was, "ipFamilies").size() == 1
+          && stays(spec, was, policy_key)))
     keep("ipFamilies");
   if (!stays(spec, was, "clusterIP") && stays(spec, was, "clusterIPs")) // a client that knows one
     spec["clusterIPs"] = json::array({spec["clusterIP"]});

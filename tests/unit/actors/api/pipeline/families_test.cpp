@@ -133,6 +133,20 @@ TEST_CASE("families: what an earlier version has stored can be edited, and put r
   CHECK(families_in_short(w.change("old", right).body["spec"]) == "PreferDualStack 46 46");
 }
 
+TEST_CASE("families: an earlier version's headless Service can be replaced by its manifest") {
+  family_world w{"4"};
+  auto stored = w.add("old", {{"clusterIP", "None"}}).body;
+  stored["spec"]["ipFamilyPolicy"] = "RequireDualStack";
+  stored["metadata"].erase("resourceVersion");
+  w.store.apply({.then = {{.what = store::operation::kind::put,
+                           .key = key_of({"", "services", "default", "old"}),
+                           .value = api::encode(stored)}}});
+  const json asked{{"clusterIP", "None"}, {"ipFamilyPolicy", "RequireDualStack"}};
+  const auto said = w.put("", "v1", "services", w.service_with("old", asked));
+  CHECK_MESSAGE(said.code == 200, said.text);
+  CHECK(w.add("new", asked).code == 422);
+}
+
 TEST_CASE("families: a Node has a subnet of each, and may gain the second") {
   family_world w{"4 6"};
   auto set_subnets = [&](const json& all) {
