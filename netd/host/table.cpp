@@ -67,7 +67,9 @@ result<void> remove_table(std::uint32_t table) {
     int rc = 0;
     while (rc >= 0)
       rc = rtnl_rule_delete(socket.get(), rule_to(family, table).get(), 0);
-    if (rc != -NLE_OBJ_NOTFOUND && rc != -NLE_AF_NOSUPPORT && rc != -NLE_OPNOTSUPP)
+    // Who may not delete a rule has not made one either.
+    if (rc != -NLE_OBJ_NOTFOUND && rc != -NLE_AF_NOSUPPORT && rc != -NLE_OPNOTSUPP
+        && rc != -NLE_PERM)
       return netlink_failure("delete the rules for table " + std::to_string(table), rc);
   }
   OR_RETURN(auto routes, routes_in(socket.get(), table));
