@@ -71,7 +71,7 @@ class Machine:
     def __init__(self, site: "Site", name: str, address: str, lan: str, root: str, systemd: bool = False) -> None:
         self.systemd = systemd
         self.site, self.name, self.address, self.lan, self.root = site, name, address, lan, root
-        self.dir = Path(tempfile.mkdtemp(prefix="machine-", dir=site.dir))
+        self.dir: Path = Path(tempfile.mkdtemp(prefix="machine-", dir=site.dir))
         self.environment = {"HOME": "/home/admin", "LANG": "C.UTF-8",
                             "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"}
         self.pid = 0  # of its first process, seen from here; 0: it is off
