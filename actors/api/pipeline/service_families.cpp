@@ -107,6 +107,10 @@ bool settle_families(json& spec, const json& was, const std::vector<ip_family>& 
   if (policy == "SingleStack")
     check_single(spec, out);
   auto families = families_asked(spec, cluster, out);
+  // Kubernetes refuses this, but it has worked in released versions.
+  if (policy == "PreferDualStack" && families.size() == 2 && cluster.size() == 1 && !by_hand
+      && member(spec, "clusterIPs").size() < 2 && is_among(cluster, families[0]))
+    families.erase(1);
   if (out.empty() && !by_hand) // its user may list endpoints of any family
     check_configured(families, policy, cluster, out);
   if (!out.empty())

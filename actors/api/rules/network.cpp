@@ -75,13 +75,8 @@ void check_cluster_ips(const json& spec, const json& was, field_errors& out) {
   if (!list.empty() && list[0] != json(address))
     out.invalid(at, list, "first value must match `clusterIP`");
   if (text_of(spec, "type") == "ExternalName") {
-    constexpr auto why = "may not be set for ExternalName services";
     if (!address.empty() && address != "None")
-      out.forbidden(at, why);
-    if (!families.empty())
-      out.forbidden(spec_path / "ipFamilies", why);
-    if (spec.contains("ipFamilyPolicy"))
-      out.forbidden(spec_path / "ipFamilyPolicy", why);
+      out.forbidden(at, "may not be set for ExternalName services");
     return;
   }
   if (address.empty())

@@ -1,4 +1,4 @@
-# The IP families of Services. Kubernetes 1.34 answers every row alike.
+# The IP families of Services. Kubernetes 1.34 answers every row alike, but refuses those that begin with "kinder".
 #   cluster: the families of its ranges, which are 10.96.0.0/12 and fd00:96::/112
 #   new: of the spec, beside a selector and a port; then `patch` (a merge patch of it) or `put` (another one)
 #   gives: ipFamilyPolicy, ipFamilies and the families of clusterIPs;  says: a part of the refusal
@@ -29,11 +29,12 @@
   cluster: "4"
   new: {ipFamilyPolicy: RequireDualStack}
   says: 'spec.ipFamilyPolicy: Invalid value: "RequireDualStack": this cluster is not configured for dual-stack services'
-- rule: nor does a named family
+- rule: kinder to who only prefers a second family
   cluster: "4"
   new: {ipFamilyPolicy: PreferDualStack, ipFamilies: [IPv4, IPv6]}
-  says: 'spec.ipFamilies[1]: Invalid value: "IPv6": not configured on this cluster'
-- {rule: nor an address, cluster: "6", new: {clusterIP: 10.96.0.53}, says: IPv4 is not configured on this cluster}
+  put: {ipFamilyPolicy: PreferDualStack, ipFamilies: [IPv4, IPv6]}
+  gives: PreferDualStack 4 4
+- {rule: an address needs its family, cluster: "6", new: {clusterIP: 10.96.0.53}, says: IPv4 is not configured on this cluster}
 - rule: two families need a policy
   cluster: 4 6
   new: {ipFamilies: [IPv4, IPv6]}
@@ -100,19 +101,19 @@
   put: {}
   gives: PreferDualStack 46 -
 - {rule: an ExternalName has none, cluster: 4 6, new: {type: ExternalName, externalName: a.test}, gives: "  "}
-- rule: and may name none
+- rule: kinder to one that names a family
   cluster: 4 6
   new: {type: ExternalName, externalName: a.test, ipFamilies: [IPv4]}
-  says: 'spec.ipFamilies: Forbidden: may not be set for ExternalName services'
-- rule: nor a cluster IP
+  gives: "  "
+- rule: it may not name a cluster IP
   cluster: 4 6
   new: {type: ExternalName, externalName: a.test}
   patch: {clusterIP: 10.96.0.50}
   says: 'spec.clusterIPs: Forbidden: may not be set for ExternalName services'
-- rule: nor a policy
+- rule: kinder to one that names a policy
   cluster: 4 6
   new: {type: ExternalName, externalName: a.test, ipFamilyPolicy: SingleStack}
-  says: 'spec.ipFamilyPolicy: Forbidden: may not be set for ExternalName services'
+  gives: "  "
 - rule: who becomes one gives both back
   cluster: 4 6
   new: {ipFamilyPolicy: RequireDualStack}
