@@ -7,6 +7,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -45,6 +46,11 @@ inline constexpr int mode_refused = 77; // an exit code
 [[noreturn]] inline void run_as_child(const run_in_namespace& run, const std::string& data_dir) {
   tested_family = run.family;
   tested_data_dir = data_dir;
+  // A command that ends before posix_spawn has returned interrupts another thread's `recv`.
+  sigset_t ended;
+  sigemptyset(&ended);
+  sigaddset(&ended, SIGCHLD);
+  pthread_sigmask(SIG_BLOCK, &ended, nullptr);
   const auto done =
     unshare(CLONE_NEWNET) == 0 ? run.body() : system_failure("make a network namespace", errno);
   if (done)

@@ -1,7 +1,6 @@
 // From one proxy mode to another, to none, and to one that the machine cannot run.
 #include "tests/unit/netd/proxy/spaces.hpp"
 
-#include <atomic>
 #include <filesystem>
 #include <fstream>
 
@@ -10,14 +9,21 @@ namespace {
 
 const std::vector<ip_family> both_families{ip_family::v4, ip_family::v6};
 
-/// What the machine has of any mode.
+/// What the machine has of any mode. As one command it would take too long under emulation.
 result<std::string> traces() {
-  return shell(
-    "nft list tables | grep troupe | sort; for p in iptables ip6tables; do for b in nft "
-    "legacy; do $p-$b-save 2>/dev/null | grep TROUPE | sed s/^/$p-$b/ | sort; done; done; "
-    "for v in 4 6; do ip -$v rule | grep fwmark || :; ip -$v route show table all proto 84; done; "
-    "[ ! -e /proc/net/ip_vs ] || grep -c ^FWM /proc/net/ip_vs | sed /^0/d; ls "
-    + tested_data_dir);
+  std::vector<std::string> commands{
+    "nft list tables | grep troupe | sort", "ls " + tested_data_dir,
+    "for v in 4 6; do ip -$v rule | grep fwmark || :; ip -$v route show table all proto 84; done",
+    "[ ! -e /proc/net/ip_vs ] || grep -c ^FWM /proc/net/ip_vs | sed /^0/d"};
+  for (const auto* by : {"iptables-nft", "ip6tables-nft", "iptables-legacy", "ip6tables-legacy"})
+    commands.push_back(std::string{by} + "-save 2>/dev/null | sed -n /TROUPE/s/^/" + by
+                       + "/p | sort");
+  std::string out;
+  for (const auto& one : commands) {
+    OR_RETURN(const auto said, shell(one));
+    out += said;
+  }
+  return out;
 }
 
 /// In both families.
@@ -51,16 +57,17 @@ result<void> change_mode(const tested_mode& from, const tested_mode& to) {
   const lasting_connection lasting;
   CHECK_RETURN(old->apply(dual_web(8080)));
   old.reset();
-  std::atomic<int> failed = 0;
+  std::string failed;
   std::jthread client{[&](const std::stop_token& stop) {
     for (; !stop.stop_requested(); poll(nullptr, 0, 1))
-      failed += ask("10.96.0.20", 80) == "b" ? 0 : 1;
+      if (const auto said = ask("10.96.0.20", 80); said != "b")
+        failed += " [" + said + ']';
   }};
   CHECK_RETURN(serve(to, {tested_family}, 8080));
   client = {};
   CHECK_RETURN(expect_answer("10.96.0.20", 80, "b", "afterwards"));
   if (!from.carries || from.name == to.name) {
-    CHECK_RETURN(expect(failed == 0, "no new connection fails meanwhile"));
+    CHECK_RETURN(expect(failed.empty(), "meanwhile new connections heard" + failed));
     CHECK_RETURN(lasting.check());
   }
   OR_RETURN(const auto now, traces());
