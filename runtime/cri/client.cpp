@@ -35,7 +35,7 @@ void calls::stop() {
   stopped_ = true;
   for (auto* context : active_)
     context->TryCancel();
-  empty_.wait(lock, [this] { return active_.empty(); });
+  empty_.wait(lock, [this] { return flights_ == 0; });
 }
 
 std::function<void()> calls::canceller(const std::shared_ptr<grpc::ClientContext>& of) {
@@ -50,13 +50,18 @@ bool calls::enter(grpc::ClientContext* context) {
   if (stopped_)
     return false;
   active_.insert(context);
+  ++flights_;
   return true;
 }
 
-void calls::leave(grpc::ClientContext* context) {
+void calls::forget(grpc::ClientContext* context) {
   std::lock_guard lock(mutex_);
   active_.erase(context);
-  if (active_.empty())
+}
+
+void calls::leave() {
+  std::lock_guard lock(mutex_);
+  if (--flights_ == 0)
     empty_.notify_all();
 }
 

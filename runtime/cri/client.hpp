@@ -26,7 +26,11 @@ inline gpr_timespec deadline_in(duration limit) {
 
 failure failure_of(const grpc::Status& status, std::string_view tried);
 
-/// The calls in flight of one driver.
+/// The calls in flight of one driver. Stop it before the driver lets go of its channel.
+///
+/// A call's context holds the channel, and its reply may too. If the last channel is destroyed in a
+/// callback, gRPC frees the queue that this very thread goes on to read (grpc/grpc#32584). So a
+/// call counts until all that it holds is destroyed.
 class calls {
 public:
   calls() = default;
@@ -34,7 +38,8 @@ public:
   calls& operator=(const calls&) = delete;
   ~calls() { stop(); }
 
-  /// Cancels what is in flight, waits for its replies, refuses what comes later.
+  /// Cancels what is in flight, waits until its replies have run and are destroyed, refuses what
+  /// comes later. So a reply must not own the driver.
   void stop();
 
   /// `method(context, request, response, done)` starts the call; `then` gets its outcome on a gRPC
@@ -47,36 +52,42 @@ public:
       grpc::ClientContext context;
       Request request;
       Response response;
+      Then then;
     };
-    auto held = std::make_shared<flight>();
-    held->request = std::move(request);
-    held->context.set_deadline(deadline_in(limit));
-    if (!enter(&held->context)) {
-      then(result<Response>(failure{reason::unavailable, "the runtime client is shut down"}));
+    std::unique_ptr<flight> made{new flight{{}, std::move(request), {}, std::move(then)}};
+    made->context.set_deadline(deadline_in(limit));
+    if (!enter(&made->context)) {
+      made->then(result<Response>(failure{reason::unavailable, "the runtime client is shut down"}));
       return [] {};
     }
-    auto* raw = held.get();
+    auto destroy = [this](flight* ended) {
+      forget(&ended->context);
+      delete ended;
+      leave();
+    };
+    auto* raw = made.release();
+    std::shared_ptr<flight> held{raw, destroy};
     auto cancel = canceller({held, &raw->context});
-    method(
-      &raw->context, &raw->request, &raw->response,
-      [this, tried, held = std::move(held), then = std::move(then)](const grpc::Status& status) {
-        if (status.ok())
-          then(result<Response>(std::move(held->response)));
-        else
-          then(result<Response>(failure_of(status, tried)));
-        leave(&held->context);
-      });
+    method(&raw->context, &raw->request, &raw->response,
+           [tried, held = std::move(held)](const grpc::Status& status) {
+             if (status.ok())
+               held->then(result<Response>(std::move(held->response)));
+             else
+               held->then(result<Response>(failure_of(status, tried)));
+           });
     return cancel;
   }
 
 private:
   static std::function<void()> canceller(const std::shared_ptr<grpc::ClientContext>& of);
   bool enter(grpc::ClientContext* context);
-  void leave(grpc::ClientContext* context);
+  void forget(grpc::ClientContext* context);
+  void leave();
 
   std::mutex mutex_;
   std::condition_variable empty_;
-  std::unordered_set<grpc::ClientContext*> active_;
+  std::unordered_set<grpc::ClientContext*> active_; // can be cancelled
+  std::size_t flights_ = 0;                         // also those that are being destroyed
   bool stopped_ = false;
 };
 
