@@ -62,7 +62,7 @@ troupe_unity(simulation_growth growth/counted_new.cpp)
 target_link_libraries(simulation_growth PRIVATE
   tests_whole actors_names actors_network actors_usage nlohmann_json::nlohmann_json)
 add_test(NAME simulation_growth COMMAND simulation_growth)
-add_test(NAME simulation_finds_planted_scan COMMAND simulation_growth --plant)
+add_test(NAME simulation_finds_planted_scan COMMAND simulation_growth --plant --axis services)
 
 foreach(target tests_planted simulation_chaos simulation_growth) # their time goes by elsewhere
   target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)

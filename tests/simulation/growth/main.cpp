@@ -56,7 +56,7 @@ result<sample> sample_of(const wishes& w, const std::string& axis, std::size_t t
   shape of{.plant = w.plant};
   if (axis == "pods") {
     // Replacing a pod touches up to three slices, so the small cluster needs as many.
-    of.pods = w.size * std::max<std::size_t>(times, 3) - added_pods;
+    of.pods = 3 * w.size * times - added_pods;
     of.nodes = 5;
     of.legacy_endpoints = false;
   } else if (axis == "nodes") {
