@@ -202,9 +202,12 @@ std::optional<finding> service_awaits_address(const facts&, const json& o) {
     .evidence = {"status.loadBalancer is empty; Troupe hands out no addresses of load balancers"},
     .change = {"run a controller that does, or write the address into the Service's status",
                "or use a node port"}};
+  const char* where = text(o, {"spec", "externalTrafficPolicy"}) == "Local"
+                        ? " of the nodes that run one of its pods"
+                        : " of every node";
   for (const auto& port : list(o, {"spec", "ports"}))
     if (auto node_port = text(port, {"nodePort"}); !node_port.empty())
-      out.evidence.push_back("it answers on port " + node_port + " of every node");
+      out.evidence.push_back("it answers on port " + node_port + where);
   return out;
 }
 
