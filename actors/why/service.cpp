@@ -185,6 +185,14 @@ std::optional<finding> service_late(const facts& f, const json& o) {
                    name_of(*pods.front()) + " has " + text(*pods.front(), {"status", "podIP"})},
       .change = {"replace pods that are older than the cluster's second range",
                  "their nodes need both ranges in clusterCIDR"}};
+  if (const auto node = text(*pods.front(), {"spec", "nodeName"});
+      !node.empty() && count_endpoints(f, o).unready > 0)
+    return finding{
+      .says = "has ready pods, but their endpoints are not ready",
+      .evidence = {"ready: " + name_of(*pods.front()) + ", on " + node,
+                   "a node gets no traffic while it is lost, or its pods are cut off"},
+      .change = {"see `troupe why node/" + node + "`",
+                 "see with `troupe status` that a master leads: it runs the controllers"}};
   return finding{
     .says = "has ready pods, and no endpoints have been made of them yet",
     .evidence = {"ready: " + name_of(*pods.front()) + ", for "
@@ -219,18 +227,20 @@ std::optional<finding> service_port_closed(const facts& f, const json& o) {
         open.insert(text(p, {"containerPort"}));
   if (!has_selector(o) || open.empty())
     return std::nullopt;
+  std::string target;
   for (const auto& port : list(o, {"spec", "ports"})) {
-    auto target =
-      text(port, {"targetPort"}).empty() ? text(port, {"port"}) : text(port, {"targetPort"});
-    if (!at(port, {"targetPort"}).is_string() && !open.contains(target))
-      return finding{.says = "has endpoints, but sends to port " + target
-                             + ", and its pods say that they listen on "
-                             + listed({open.begin(), open.end()}),
-                     .evidence = {"spec.ports[].targetPort: " + target,
-                                  "containerPort: " + listed({open.begin(), open.end()})},
-                     .change = {"set targetPort to the port that the program listens on"}};
+    target = text(port, {"targetPort"}).empty() ? text(port, {"port"}) : text(port, {"targetPort"});
+    if (at(port, {"targetPort"}).is_string() || open.contains(target))
+      return std::nullopt; // pods need not declare their other ports
   }
-  return std::nullopt;
+  if (target.empty())
+    return std::nullopt;
+  return finding{.says = "has endpoints, but sends to port " + target
+                         + ", and its pods say that they listen on "
+                         + listed({open.begin(), open.end()}),
+                 .evidence = {"spec.ports[].targetPort: " + target,
+                              "containerPort: " + listed({open.begin(), open.end()})},
+                 .change = {"set targetPort to the port that the program listens on"}};
 }
 
 std::optional<finding> service_serves(const facts& f, const json& o) {

@@ -81,6 +81,26 @@
       endpoints: [{addresses: [10.0.0.1], conditions: {ready: true}}]}
   situation: service-awaits-address
   says: [has no external address, port 30080 of every node]
+- rule: a node port with the policy Local answers only beside the pods
+  why: svc/web
+  objects:
+  - {kind: Service, name: web, spec: {type: LoadBalancer, externalTrafficPolicy: Local, selector: {app: web},
+      ports: [{port: 80, nodePort: 30080}]}}
+  - {kind: Pod, name: web-1, labels: {app: web}, conditions: {Ready: [True]}}
+  - {kind: EndpointSlice, name: web-x, labels: {kubernetes.io/service-name: web},
+      endpoints: [{addresses: [10.0.0.1], conditions: {ready: true}}]}
+  situation: service-awaits-address
+  says: [port 30080 of the nodes that run one of its pods]
+- rule: pods declare only one of a Service's ports
+  why: svc/web
+  objects:
+  - {kind: Service, name: web, spec: {selector: {app: web}, ports: [{port: 7}, {port: 80, targetPort: 8080}]}}
+  - {kind: Pod, name: web-1, labels: {app: web}, conditions: {Ready: [True]},
+      spec: {containers: [{name: c, ports: [{containerPort: 8080}]}]}}
+  - {kind: EndpointSlice, name: web-x, labels: {kubernetes.io/service-name: web},
+      endpoints: [{addresses: [10.0.0.1], conditions: {ready: true}}]}
+  situation: service-serves
+  says: [has 1 endpoint]
 - rule: a Service serves
   why: service/web
   objects:
