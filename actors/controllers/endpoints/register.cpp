@@ -18,6 +18,17 @@ std::string zone_of(const api::object_ptr& node) {
   return !node || at == node->meta.labels.end() ? std::string{} : at->second;
 }
 
+/// It reports that its pods and those of most other nodes do not reach each other. Its kubelet goes
+/// on calling them ready.
+bool is_cut_off(const cache& c, const api::object_ptr& node) {
+  constexpr std::string_view reason = "PodsUnreachable";
+  if (!node || std::string_view{*node->body}.find(reason) == std::string_view::npos)
+    return false;
+  const auto view = c.shared_view<views::node>(of::nodes, node);
+  const auto* problem = view ? views::find(view->conditions, "MachineProblem") : nullptr;
+  return problem != nullptr && problem->status == "True" && problem->reason == reason;
+}
+
 bool has_address(const api::object_ptr& pod) {
   return pod && api::peek_raw(*pod->body, {"status", "podIP"}).has_value();
 }
@@ -46,7 +57,9 @@ public:
     if (of == of::nodes) {
       const auto& node = (now ? now : before)->meta.name;
       auto zone = zone_of(now);
-      if (zone == zone_of(before))
+      const bool turned =
+        is_cut_off(c, now) ? cut_off_.insert(node).second : cut_off_.erase(node) > 0;
+      if (zone == zone_of(before) && !turned)
         return;
       zone.empty() ? (void)zones_.erase(node) : (void)zones_.insert_or_assign(node, zone);
       return touch(c, node, due);
@@ -159,7 +172,7 @@ private:
         continue;
       if (auto zone = zones_.find(p.node); zone != zones_.end())
         o.zones.emplace(p.node, zone->second);
-      if (note_->nodes.contains(p.node))
+      if (note_->nodes.contains(p.node) || cut_off_.contains(p.node))
         o.suspects.insert(p.node);
       if (note_->seen.contains(p.node))
         o.seen.insert(p.node);
@@ -183,6 +196,7 @@ private:
   bool ipv6_; // the cluster's pods have it
   std::optional<suspects_note> note_;
   std::unordered_map<std::string, std::string> zones_; // of the nodes that have one
+  std::set<std::string> cut_off_;                      // they count as suspect
   ledgers<Ledger> all_;
 };
 
