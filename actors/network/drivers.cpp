@@ -7,6 +7,9 @@
 #include "netd/upkeep/carriers.hpp"
 #include "netd/upkeep/upkeep.hpp"
 
+#include <sched.h>
+#include <thread>
+
 namespace troupe::network {
 namespace {
 
@@ -99,6 +102,23 @@ netd::podnet_options podnet_options_of(const settings::node& of) {
   for (const auto& [address, asn] : of.bgp_peers)
     out.bgp_routers.push_back(address);
   return out;
+}
+
+result<void> check_drivers(const settings::node& of) {
+  if (of.runtime == settings::runtime_kind::simulated)
+    return {};
+  CHECK_RETURN(check_network(of));
+  if (of.network != settings::pod_network::none)
+    CHECK_RETURN(netd::open_carriers(podnet_options_of(of), bgp_options_of(of)));
+  result<void> tried;
+  if (of.proxy == settings::proxy_mode::iptables || of.proxy == settings::proxy_mode::ipvs)
+    std::thread{[&] {
+      if (unshare(CLONE_NEWNET) != 0)
+        return;
+      if (auto opened = netd::open_proxy(proxy_choice_of(of)); !opened)
+        tried = opened.error();
+    }}.join();
+  return tried;
 }
 
 result<drivers> make_drivers(const settings::node& of, std::function<netd::surroundings()> around) {

@@ -9,6 +9,8 @@ namespace {
 constexpr std::uint16_t some_source_port = 45678;
 constexpr int deepest_jump = 16; // the kernel's limit
 constexpr std::size_t most_steps = 1'000'000;
+/// The chains of proxyMode iptables. They are the proxy's to keep, and no part of a firewall.
+constexpr std::string_view proxy_chains = "TROUPE_";
 
 bool names_address(const std::string& value, const std::string& address) {
   auto one = ip_range::parse(address);
@@ -88,7 +90,8 @@ struct walk {
   /// accept, drop, or none if the chain does not decide.
   action through(const std::string& name, bool aimed, int depth) {
     auto found = in.chains.find(name);
-    if (found == in.chains.end() || name == without || depth > deepest_jump)
+    if (found == in.chains.end() || name == without || name.starts_with(proxy_chains)
+        || depth > deepest_jump)
       return action::none;
     const auto& rules = found->second.rules;
     for (std::size_t i = 0; i < rules.size() && ++steps < most_steps; ++i) {

@@ -18,6 +18,15 @@ void file_name(auto& index, const std::string& under, const std::string& name, i
     index.erase(under);
 }
 
+constexpr std::size_t most_probed_near = 4;
+
+template <class F> std::string first_named(const std::set<std::string>& names, F detail) {
+  std::vector<std::string> out;
+  for (auto at = names.begin(); at != names.end() && out.size() <= most_named; ++at)
+    out.push_back(*at + detail(*at));
+  return first_of(out);
+}
+
 } // namespace
 
 pod_path fitting::path_of(const std::string& name) const {
@@ -64,15 +73,26 @@ void fitting::count(const std::string& name, int by) {
   if (!far || (!path.tunnels && layout_->route_for_pods(primary) != nullptr))
     is = reach::answers;
   standing_->count(name, n, is, by, is == reach::silent ? fix_for(o_, path) : "");
-  far_ += far ? by : 0;
   if (far) // also one that is not Ready: it may be waiting for this end to choose another way
     file_name(targets_, n.address, name, by);
+  const bool near = path.on_link && n.address != machine_.address && n.offers && !n.released;
+  if (near)
+    file_name(near_targets_, n.address, name, by);
+  file_if(near && n.ready && probed_near_.of(n.address) == reach::silent, near_silent_);
+  file_if(!path.differs.empty(), differing_);
+}
+
+void fitting::want_probes(const std::string& address) {
+  probed_.want(address, targets_.contains(address));
+  probed_near_.want(address, near_targets_.contains(address));
 }
 
 /// Around a change of what is known of an address.
 template <class F> void fitting::recount(const std::string& address, F change) {
-  const auto there = targets_.find(address);
-  const auto names = layout_ && there != targets_.end() ? there->second : std::set<std::string>{};
+  std::set<std::string> names;
+  for (const auto* all : {&targets_, &near_targets_})
+    if (const auto there = all->find(address); layout_ && there != all->end())
+      names.insert(there->second.begin(), there->second.end());
   for (const auto& name : names)
     count(name, -1);
   change(names);
@@ -109,7 +129,10 @@ bool fitting::put(const std::string& name, const std::optional<node_network>& no
   if (!now || (before && before->address != now->address))
     routed_.erase(name);
   if (!moved && (offers_other || (now->ready && !before->ready))) // earlier probes say nothing now
-    recount(now->address, [&](const auto&) { probed_.want(now->address, false); });
+    recount(now->address, [&](const auto&) {
+      probed_.want(now->address, false);
+      probed_near_.want(now->address, false);
+    });
   if (now)
     follow(nodes_[name] = *now, 1);
   return moved || offers_other;
@@ -133,7 +156,7 @@ bool fitting::put(const node_changes& changes) {
   }
   if (layout_)
     for (const auto& address : addresses)
-      probed_.want(address, targets_.contains(address));
+      want_probes(address);
   return moved;
 }
 
@@ -152,25 +175,35 @@ void fitting::lay_out() {
   stranded_.clear();
   standing_.reset();
   targets_.clear();
-  far_ = 0;
+  near_targets_.clear();
+  near_silent_.clear();
+  differing_.clear();
   if (here.plan.yields) // it has no gateway address to probe from
-    probed_ = {};
+    probed_ = probed_near_ = {};
   if (here.plan.self && !here.uplink.empty())
     standing_.emplace(o_.node, machine_.address, here);
   for (const auto& [name, n] : nodes_)
     count(name, 1);
-  for (const auto& address : probed_.nodes())
-    probed_.want(address, targets_.contains(address));
-  for (const auto& [address, names] : targets_)
-    probed_.want(address, true);
+  for (const auto* known : {&probed_, &probed_near_})
+    for (const auto& address : known->nodes())
+      want_probes(address);
+  for (const auto* all : {&targets_, &near_targets_})
+    for (const auto& [address, names] : *all)
+      want_probes(address);
 }
 
 std::vector<node_network> fitting::to_probe() {
   lay_out();
   std::vector<node_network> out;
-  if (!layout_->out.plan.yields)
-    for (const auto& address : probed_.next())
-      out.push_back(nodes_.at(*targets_.at(address).begin()));
+  if (layout_->out.plan.yields)
+    return out;
+  for (const auto& address : probed_.next())
+    out.push_back(nodes_.at(*targets_.at(address).begin()));
+  auto near = probed_near_.next();
+  near.resize(std::min(near.size(), most_probed_near));
+  for (const auto& address : near)
+    if (!targets_.contains(address))
+      out.push_back(nodes_.at(*near_targets_.at(address).begin()));
   return out;
 }
 
@@ -188,6 +221,9 @@ std::string fitting::way_around(const node_network& n) {
 void fitting::note_probe(const std::string& address, bool node_answers, bool gateway_answers,
                          std::optional<bool> around) {
   lay_out();
+  if (near_targets_.contains(address))
+    recount(address,
+            [&](const auto&) { probed_near_.note(address, node_answers, gateway_answers); });
   if (!targets_.contains(address))
     return;
   recount(address, [&](const std::set<std::string>& names) {
@@ -235,24 +271,41 @@ fitted fitting::now() {
   lay_out();
   auto out = layout_->out;
   out.plan.routes.clear();
-  out.far = static_cast<std::size_t>(far_);
+  out.probed = targets_.size() + near_targets_.size();
   for (const auto mode : carried_modes)
     if (out.plan.self && sends_by(mode))
       out.plan.overhead =
         std::max(out.plan.overhead, overhead_of(mode, addresses_of(*out.plan.self)));
   if (standing_)
     standing_->judge(out);
-  std::vector<std::string> named;
-  for (auto at = stranded_.begin(); at != stranded_.end() && named.size() <= most_named; ++at)
-    named.push_back(*at);
-  if (!named.empty())
+  judge_pairs(out);
+  return out;
+}
+
+/// None of these makes a node unfit: both ends see the same, and neither is the one at fault.
+void fitting::judge_pairs(fitted& out) const {
+  auto with_difference = [&](const auto& name) { return " (" + path_of(name).differs + ')'; };
+  auto with_address = [&](const auto& name) { return " (" + nodes_.at(name).address + ')'; };
+  if (!differing_.empty())
+    out.findings.push_back({checkup::severity::degraded, "OverlayDiffers",
+                            "this node shares no overlay with "
+                              + first_named(differing_, with_difference)
+                              + ", so their pods' packets take plain routes",
+                            "give all nodes the same value, and restart those that change"});
+  if (!near_silent_.empty())
+    out.findings.push_back({checkup::severity::degraded, "NodesUnreachable",
+                            "the pod subnets of " + first_named(near_silent_, with_address)
+                              + " do not answer this node's, though the nodes do, on one link",
+                            "if the link drops packets with pods' addresses, as many clouds do, "
+                            "set directRouting: false "
+                            "on all nodes, with podNetwork vxlan or udp"});
+  if (!stranded_.empty())
     out.findings.push_back(
       {checkup::severity::degraded, "PodFamilyUnreachable",
-       "the pods of " + first_of(named)
+       "the pods of " + first_named(stranded_, [](const auto&) { return ""; })
          + " are not reached in one IP family: one of the two nodes has no address of it, and they "
            "share no overlay",
        "give both nodes an address of each family (secondaryNodeIP), or use podNetwork vxlan"});
-  return out;
 }
 
 /// Of nodes with one primary subnet the first has it.

@@ -20,7 +20,7 @@ public:
   void set_machine(machine_networks machine);
   const node_networks& nodes() const { return nodes_; }
 
-  /// The far nodes whose turn it is.
+  /// The far nodes whose turn it is, and a few of this link.
   std::vector<node_network> to_probe();
   /// For one of those: the interface by which its gateway is to be probed too, past the overlay.
   /// Empty: that is not needed.
@@ -53,6 +53,8 @@ private:
   template <class F> void recount(const std::string& address, F change);
   pod_path path_of(const std::string& name) const;
   void note_way(const std::string& name, const node_network& n);
+  void want_probes(const std::string& address);
+  void judge_pairs(fitted& out) const;
   void plan_subnet(const std::string& subnet, podnet_plan& to) const;
 
   podnet_options o_;
@@ -60,12 +62,15 @@ private:
   node_networks nodes_;
   names_by by_subnet_;
   reaches probed_;
+  reaches probed_near_; // apart, so that far nodes never wait for their turn behind these
   std::set<std::string> routed_;
 
   std::optional<layout> layout_;     // nothing: it must be made again, and so must the rest
   std::optional<standing> standing_; // nothing: this node has no subnet or no uplink
   names_by targets_;                 // of probes, by address: living far nodes
-  int far_ = 0;
+  names_by near_targets_;            // likewise, those of this link that show their gateway
+  std::set<std::string> near_silent_;                 // names
+  std::set<std::string> differing_;                   // see pod_path
   std::map<pod_mode, std::set<std::string>> having_;  // the other nodes, by their own mode
   std::map<pod_mode, std::set<std::string>> reached_; // and by what leads to their pods
   std::set<std::string> stranded_;                    // see pod_path

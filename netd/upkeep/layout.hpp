@@ -23,7 +23,7 @@ struct fitted {
   std::vector<std::string> ceded;
   std::string uplink;  // the interface with the node's address; empty: none has it
   std::string segment; // its network there
-  std::size_t far = 0; // living nodes whose pods no plain route on one link leads to
+  std::size_t probed = 0; // living nodes with which it exchanges probes
   checkup::findings findings;
 };
 

@@ -16,6 +16,19 @@ agreement agreement_with(const podnet_plan& own, const node_network& n) {
   return {.overlay = agree(*own.self->offers, left, one_family).overlay};
 }
 
+std::string overlay_difference(const offer& own, const offer& its) {
+  std::vector<std::string> out;
+  auto compare = [&](pod_mode mode, const std::string& setting, std::uint32_t here,
+                     std::uint32_t there) {
+    if ((own.mode == mode || its.mode == mode) && here != 0 && there != 0 && here != there)
+      out.push_back(setting + ' ' + std::to_string(there) + ", here " + std::to_string(here));
+  };
+  compare(pod_mode::vxlan, "vxlanID", own.vxlan_id, its.vxlan_id);
+  compare(pod_mode::vxlan, "vxlanPort", own.vxlan_port, its.vxlan_port);
+  compare(pod_mode::udp, "udpOverlayPort", own.udp_port, its.udp_port);
+  return joined(out, "; ");
+}
+
 } // namespace
 
 pod_path path_to(const podnet_options& o, const layout& here, const std::string& name,
@@ -37,6 +50,7 @@ pod_path path_to(const podnet_options& o, const layout& here, const std::string&
     }
     it.node.pod_cidrs.push_back(leg.subnet);
     if (near) {
+      out.on_link |= primary;
       out.routes.push_back({leg.subnet, leg.address, o.device});
       continue;
     }
@@ -56,6 +70,9 @@ pod_path path_to(const podnet_options& o, const layout& here, const std::string&
         plain && !by_hand && way != nullptr && self && self->offers && self->offers->udp_port != 0)
       out.routes.push_back({leg.subnet, way->via.empty() ? leg.address : way->via, way->device});
   }
+  if (out.agreed.by == pod_mode::routes && (out.far || !out.agreed.direct) && self && self->offers
+      && n.offers && !n.released)
+    out.differs = overlay_difference(*self->offers, *n.offers);
   if (exchanges)
     it.by.push_back(overlay);
   if (out.agreed.by == pod_mode::bgp && !it.node.pod_cidrs.empty())

@@ -14,6 +14,9 @@ struct pod_path {
   bool stranded = false; // one of its subnets is of a family that nothing carries between the two
   /// VXLAN and the site's routers may both serve. Probes choose.
   bool has_choice = false;
+  bool on_link = false; // a plain route on one link leads to its primary subnet
+  /// What keeps the two from an overlay that they would use: "vxlanID 99, here 84". Else empty.
+  std::string differs{};
 };
 
 /// `routed`: where there is a choice, the routers have it.

@@ -1,4 +1,4 @@
-// One round of probes of far nodes' pods: what to send, and what the answers say. Pure.
+// One round of probes of other nodes' pods: what to send, and what the answers say. Pure.
 #pragma once
 
 #include "netd/host/probe.hpp"

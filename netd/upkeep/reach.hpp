@@ -1,4 +1,4 @@
-// What probes have shown of the pods that are reached by an overlay, or through routers.
+// What probes have shown of other nodes' pods.
 // A probe goes from this node's pod gateway to the other's, as packets between pods do. Pure.
 #pragma once
 

@@ -166,17 +166,20 @@ result<void> upkeep::apply_pods() {
 }
 
 /// CNI would give the bridge its addresses only for a first pod, and IPv6's only after a second of
-/// duplicate address detection. Far nodes probe them, and the overlays send from them.
+/// duplicate address detection. Other nodes probe them, and the overlays send from them.
 result<void> upkeep::keep_gateway(const podnet_plan& plan, bool looks) {
   const auto& o = of_.options;
-  const bool wanted = plan.self && !plan.yields
-                      && (fitting_.now().far != 0 || plan.overhead != 0 || has_ipv6(pod_ranges(o)));
+  const bool wanted =
+    plan.self && !plan.yields
+    && (fitting_.now().probed != 0 || plan.overhead != 0 || has_ipv6(pod_ranges(o)));
   const bool shown = std::exchange(shows_gateway_, wanted);
   if (plan.yields && std::exchange(made_bridge_, false))
     return host::delete_link(o.bridge);
   if (!wanted || (shown && !looks))
     return {};
-  if (!host::link_exists(o.bridge)) // running pods know its MAC address
+  // Running pods know its MAC address, and a repair for them is reported.
+  if (const auto there = host::addresses(o.bridge, family_of(plan.self->pod_cidr));
+      !host::is_up(o.bridge) || !there || there->empty())
     CHECK_RETURN(of_.pods->mend_bridge());
   if (!host::link_exists(o.bridge)) // without one of its own it would change with its ports
     made_bridge_ = host::create_bridge(o.bridge, "", mac_of(plan.self->pod_cidr, 0x02)).has_value();

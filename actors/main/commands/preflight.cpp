@@ -8,6 +8,7 @@
 #include "actors/main/join/newcomer.hpp"
 #include "actors/main/program.hpp"
 #include "actors/main/upkeep/machine.hpp"
+#include "actors/network/drivers.hpp"
 #include "config/base/printable.hpp"
 #include "config/settings/families.hpp"
 #include "runtime/preflight/judge.hpp"
@@ -81,6 +82,18 @@ std::optional<preflight::finding> judge_leftovers(const settings::networks& net)
   return std::nullopt;
 }
 
+/// Nothing unless the node's start would refuse its network settings.
+std::optional<preflight::finding> judge_drivers(const settings::node& with) {
+  const auto fits = network::check_drivers(with);
+  if (fits)
+    return std::nullopt;
+  const auto said = printable_line(fits.error().message);
+  const auto end = said.find("; ");
+  return preflight::finding{
+    preflight::verdict::fail, said.substr(0, end),
+    end == std::string::npos ? "correct that setting" : said.substr(end + 2), "network"};
+}
+
 void print_findings_as_json(const std::vector<preflight::finding>& all) {
   nlohmann::json out;
   for (const auto& one : all)
@@ -105,6 +118,7 @@ preflight_findings(const common_options& common, std::string role, const given_s
   preflight::needs wanted;
   kubelet::thresholds least;
   settings::networks net;
+  std::optional<preflight::finding> refused;
   if (role != "node") {
     OR_RETURN(auto with, settings_at_start<settings::master>(common, set));
     upkeep::add_needs(with, wanted);
@@ -113,6 +127,7 @@ preflight_findings(const common_options& common, std::string role, const given_s
   if (role != "master") {
     OR_RETURN(auto with, settings_at_start<settings::node>(common, set));
     OR_RETURN(least, kubelet::thresholds_of(with.eviction_hard));
+    refused = judge_drivers(with);
     upkeep::add_needs(with, wanted);
     net = with.net;
   }
@@ -130,6 +145,8 @@ preflight_findings(const common_options& common, std::string role, const given_s
     out.push_back({preflight::verdict::fail,
                    "pods have IPv6 addresses, and this kernel has no IPv6",
                    "boot it without ipv6.disable=1", "ipv6"});
+  else if (refused) // it would say the same
+    out.push_back(std::move(*refused));
   return out;
 }
 

@@ -88,6 +88,22 @@ def test_a_node_behind_a_router_that_blocks_vxlan_is_not_ready_and_the_others_ar
 
 
 @pytest.mark.long
+def test_a_link_that_drops_pods_addresses_is_reported_and_the_fix_helps(site):
+    web = Web(site.machine("n1"), site.machine("n2"))
+    subprocess.run(["nft", "add table bridge t; add chain bridge t c { type filter hook forward priority 0; }; "
+                    "add rule bridge t c ip saddr 10.244.0.0/16 drop"], check=True)
+    for node in web.nodes:
+        assert "directRouting: false" in web.problem(node, "NodesUnreachable")
+        assert web.master.condition(node.name)["status"] == "True"
+    for node in web.nodes:
+        assert node.stop("node") == 0
+        node.start("node", *QUICK, "--set", "directRouting=false")
+    web.wait_sound(*web.nodes)
+    web.wait_working()
+    subprocess.run(["nft", "delete table bridge t"], check=True)
+
+
+@pytest.mark.long
 @pytest.mark.parametrize("proxy", ["nftables", "iptables"])
 def test_a_far_node_in_the_service_range_is_reached(site, proxy):
     words = (*QUICK, "--set", f"proxyMode={proxy}")

@@ -44,6 +44,7 @@ TEST_CASE("network drivers: settings that cannot work are refused with the fix")
     row.first(with);
     const auto message = make_drivers(with).error().message;
     CHECK_MESSAGE(message.find(row.second) != std::string::npos, message);
+    CHECK(check_drivers(with).error().message == message);
   }
 }
 
@@ -51,7 +52,9 @@ TEST_CASE("network drivers: an interface that is not there is refused by name") 
   settings::node with{.data_dir = "/data"};
   with.fabric_interface = "nosuch0";
   CHECK(make_drivers(with).error().message == "iface: there is no interface nosuch0 here");
+  CHECK_FALSE(check_drivers(with).has_value());
   with.fabric_interface = "lo";
+  CHECK(check_drivers(with).has_value());
   CHECK(make_drivers(with).has_value());
   CHECK(podnet_options_of(with).device == "lo");
 }

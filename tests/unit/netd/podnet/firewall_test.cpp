@@ -42,6 +42,8 @@ TEST_CASE("firewall: what a chain of iptables does to pods, and where the jump b
     {open + "-A FORWARD ! -s 192.0.2.0/24 -j DROP", "unfit"},
     {open + "-A FORWARD -m conntrack --ctstate INVALID -j DROP", "passes", 1},
     {open + "-A FORWARD -s 192.0.2.12/32 -j x\n-A x -j DROP", "aimed", 1},
+    {open + "-A FORWARD -s 192.0.2.12/32 -j TROUPE_G0\n-A TROUPE_G0 -j DROP", "passes", 1},
+    {shut + "-A FORWARD -s 192.0.2.12/32 -j TROUPE_G0\n-A TROUPE_G0 -j DROP", "unfit", 1},
     {open + "-A FORWARD -g x\n-A FORWARD -j DROP\n-A x -j RETURN\n-A x -j DROP", "passes", 2},
     {shut + "-A FORWARD -j x\n-A x -j x", "unfit", 1}};
   for (const auto& r : rows) {

@@ -238,7 +238,7 @@ texts said_by(fitting& f, std::map<std::string, std::string>& routes) {
   texts out{summary(now),
             joined(now.spared),
             joined(now.ceded),
-            std::to_string(now.far),
+            std::to_string(now.probed),
             std::to_string(plan.overhead),
             plan.waits ? "waits" : "",
             plan.yields ? "yields" : ""};
@@ -416,6 +416,68 @@ TEST_CASE(
       summary(f)
       == (f.plan.overhead != 0 ? "NodesUnreachable" : "NodesUnreachable, PodFamilyUnreachable"));
     CHECK(f.findings.at(0).fix.find(row.second) != std::string::npos);
+  }
+}
+
+TEST_CASE("fit: a link that drops pods' packets is reported by both ends, which stay fit") {
+  struct row {
+    void (*change)(node_network&);
+    std::string findings{};
+    int rounds = 3;
+    bool node_answers = true;
+  };
+  const std::vector<row> rows{{[](node_network&) {}, "NodesUnreachable"},
+                              {[](node_network& n) { n.created = {}; }, "NodesUnreachable"},
+                              {[](node_network&) {}, "", 2},
+                              {[](node_network&) {}, "", 3, false},
+                              {[](node_network& n) { n.ready = false; }},
+                              {[](node_network& n) { n.released = true; }},
+                              {[](node_network& n) { n.offers.reset(); }}};
+  for (const auto& r : rows) {
+    CAPTURE(&r - rows.data());
+    auto other = node_at("192.0.2.11", 2);
+    r.change(other);
+    fitting f{of_n0};
+    f.set_machine(machine_with({}));
+    f.put({.nodes = {{"n0", node_at("192.0.2.10", 1)}, {"n1", other}}});
+    for (int i = 0; i < r.rounds; ++i)
+      for (const auto& n : f.to_probe())
+        f.note_probe(n.address, r.node_answers, false);
+    const auto now = f.now();
+    CHECK(summary(now) == r.findings);
+    CHECK_FALSE(now.plan.waits);
+    for (const auto& one : now.findings) {
+      CHECK(one.found.find("n1 (192.0.2.11)") != std::string::npos);
+      CHECK(one.fix.find("directRouting: false") != std::string::npos);
+    }
+    f.note_probe(other.address, true, true);
+    CHECK(f.now().findings.empty());
+  }
+}
+
+TEST_CASE("fit: nodes that would use an overlay and share none are told both values") {
+  struct row {
+    offer own;
+    offer its;
+    std::string address;
+    std::string said{};
+  };
+  const offer indirect{pod_mode::vxlan, false, 8472, 84};
+  const std::vector<row> rows{
+    {indirect, {pod_mode::vxlan, false, 8472, 99}, "192.0.2.11", "n1 (vxlanID 99, here 84)"},
+    {by_default, {pod_mode::vxlan, true, 4789, 84}, "172.16.0.5", "(vxlanPort 4789, here 8472)"},
+    {{pod_mode::udp, false, 0, 0, 1}, {pod_mode::udp, false, 0, 0, 2}, "192.0.2.11", "2, here 1"},
+    {by_default, {pod_mode::vxlan, true, 8472, 99}, "192.0.2.11"}, // they need none
+    {indirect, {pod_mode::udp, false, 8472, 84, 8285}, "192.0.2.11"},
+    {indirect, offer{}, "192.0.2.11"}};
+  for (const auto& r : rows) {
+    CAPTURE(&r - rows.data());
+    const auto f =
+      fit(of_n0, {{"n0", node_at("192.0.2.10", 0, r.own)}, {"n1", node_at(r.address, 1, r.its)}},
+          machine_with({}));
+    CHECK(summary(f) == (r.said.empty() ? "" : "OverlayDiffers"));
+    for (const auto& one : f.findings)
+      CHECK(one.found.find(r.said) != std::string::npos);
   }
 }
 
