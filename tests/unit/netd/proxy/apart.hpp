@@ -55,9 +55,10 @@ inline constexpr int mode_refused = 77; // an exit code
     unshare(CLONE_NEWNET) == 0 ? run.body() : system_failure("make a network namespace", errno);
   if (done)
     _exit(0);
-  fprintf(stderr, "%s: %s\n", run.name().c_str(), done.error().message.c_str());
   const bool refused = done.error().reason == reason::invalid
                        && std::ranges::any_of(run.modes, &tested_mode::optional);
+  if (!refused) // it would land amid the parent's lines, which the runner reads
+    fprintf(stderr, "%s: %s\n", run.name().c_str(), done.error().message.c_str());
   _exit(refused ? mode_refused : 1);
 }
 

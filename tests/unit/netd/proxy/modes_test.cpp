@@ -61,7 +61,7 @@ result<void> change_mode(const tested_mode& from, const tested_mode& to) {
   std::jthread client{[&](const std::stop_token& stop) {
     for (; !stop.stop_requested(); poll(nullptr, 0, 1))
       if (const auto said = ask("10.96.0.20", 80); said != "b")
-        failed += " [" + said + ']';
+        failed += " [" + said + "] " + std::generic_category().message(std::exchange(errno, 0));
   }};
   CHECK_RETURN(serve(to, {tested_family}, 8080));
   client = {};
