@@ -144,7 +144,7 @@ public:
   }
   std::string hear(int flags = 0) const {
     std::array<char, 1024> text{};
-    const auto n = recv(fd_, text.data(), text.size(), flags);
+    const auto n = TEMP_FAILURE_RETRY(recv(fd_, text.data(), text.size(), flags));
     return {text.data(), n < 0 ? 0 : static_cast<std::size_t>(n)};
   }
   /// Sends one datagram back.
