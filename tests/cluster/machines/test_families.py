@@ -74,7 +74,7 @@ class Shop:
         return [a["address"] for a in self.api.get("node", name)["status"]["addresses"] if a["type"] == "InternalIP"]
 
     def resolved(self, name):
-        said = self.run(f"nslookup -type=a {name} || true; nslookup -type=aaaa {name} || true")
+        said = self.run(f"nslookup -type=a {name}; nslookup -type=aaaa {name}")
         return {line.split()[1] for line in said.splitlines() if line.startswith("Address: ")}
 
     def check_addresses(self):

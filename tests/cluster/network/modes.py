@@ -49,7 +49,9 @@ class Mode:
         return DEVICES.get(self.carrier, "eth0") if far or not self.direct else "eth0"
 
     def is_the_only_proxy_of(self, node: Machine) -> bool:
-        rules = node.sh("nft --terse list table ip troupe || true; iptables-save -t nat")
+        rules = node.run("iptables-save", "-t", "nat")
+        if "table ip troupe" in node.run("nft", "list", "tables").splitlines():
+            rules += node.run("nft", "--terse", "list", "table", "ip", "troupe")
         signs = {"iptables": ":TROUPE_", "table": "table ip troupe",
                  "userspace": "chain userspace", "ipvs": "chain ipvs"}
         wanted = set() if self.judged else {"iptables"} if self.proxy == "iptables" else {"table", self.proxy}
