@@ -32,4 +32,17 @@ inline machine_networks machine_with(const std::vector<host::route>& more) {
   return out;
 }
 
+inline node_network node_at(const std::string& address, int number,
+                            std::optional<offer> offers = by_default) {
+  return {address,
+          "10.244." + std::to_string(number) + ".0/24",
+          true,
+          true,
+          instant{std::chrono::seconds{number}},
+          true,
+          {},
+          {},
+          offers};
+}
+
 } // namespace troupe::netd

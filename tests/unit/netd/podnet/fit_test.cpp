@@ -301,19 +301,6 @@ TEST_CASE("fit: among many nodes, one that comes or goes costs one route") {
   CHECK(effort::spent.visited - visited == 3);
 }
 
-node_network node_at(const std::string& address, int number,
-                     std::optional<offer> offers = by_default) {
-  return {address,
-          "10.244." + std::to_string(number) + ".0/24",
-          true,
-          true,
-          instant{std::chrono::seconds{number}},
-          true,
-          {},
-          {},
-          offers};
-}
-
 TEST_CASE("ranges: merging keeps exactly the addresses") {
   auto at = [](std::uint64_t n) { return range_of("0.0.0." + std::to_string(n)); };
   CHECK(merged({at(4), at(5), at(6), at(7), at(9), at(10), at(6), range_of("::3"), range_of("::2")})
