@@ -1,6 +1,9 @@
 // Upgrades, downgrades and changes of the pod network, with real packets.
 #include "tests/unit/netd/podnet/overlay_parts.hpp"
 
+#include <net/if.h>
+#include <netinet/tcp.h>
+
 namespace troupe::netd {
 namespace {
 
